@@ -35,6 +35,10 @@ def test_refresh_token_is_used_once_across_updates_and_restarts(node: Node) -> N
         replaced = json.dumps(config | {"refresh_token": org.refresh_token})
         node.cli("connector", "update", "app", "--config", replaced)
         node.cli("connector", "test", "app")
+        assert node.cli("connector", "set-secret", "app", stdin="stale", check=False).returncode
+        org.refresh_token = "authorized a third time"
+        node.cli("connector", "set-secret", "app", stdin=org.refresh_token)
+        node.cli("connector", "test", "app")
         node.stop()
         files = [path for path in node.dir.rglob("*") if path.is_file()]
         leaks = [path for path in files if b"rotated-token" in path.read_bytes()]

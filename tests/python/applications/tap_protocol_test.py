@@ -33,6 +33,8 @@ def test_no_token_is_used_twice_or_shown(node: Node, tmp_path: Path, kind: str) 
     assert "no access with ***" in tenant.failed_test()
     node.cli("connector", "update", "app", "--config", json.dumps({"tap": TAP.name}))
     script(tmp_path, rows=[("RECORD", {"id": "0041", "due": "2026-05-01"})])
+    renewed = json.dumps(config | {"refresh_token": "token-100"}, indent=2)
+    node.cli("connector", "set-secret", "app", stdin=renewed)
     tenant.read()
     rows = node.sql("SELECT id, due FROM a UNION ALL SELECT id, due FROM b")
     assert rows == [("0041", datetime.date(2026, 5, 1))] * 2

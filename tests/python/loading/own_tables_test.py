@@ -52,6 +52,27 @@ def test_a_database_leaves_loaded_tables_alone(loader: Loader, shop: psycopg.Con
     node.cli("connector", "delete", "shop", "--yes")
 
 
+def test_a_stream_can_leave_the_table_of_a_written_pack(
+    own_tenant: Node, shop: psycopg.Connection
+) -> None:
+    node = own_tenant
+    loader = Loader(node, node.source / "written")
+    entity = "{name: parts, table: parts, streams: [parts], key: {path: $.id}, fields: [FIELD]}"
+    entity = entity.replace("FIELD", "{name: n, type: int64, from: $.n}")
+    pack = loader.write("pack/entities.yaml", f"pack: yard\nentities: [{entity}]")
+    node.cli("pack", "load", pack, "--pin")
+    for table in ("parts", "bins"):
+        add_table(shop, table)
+    url = f"url=postgresql://postgres@127.0.0.1:{shop.info.port}/{shop.info.dbname}"
+    command = ("connect", "postgres", url, "--name=depot", "--schedule=none")
+    assert "parts already exists" in node.cli(*command, "--table=bins=parts", check=False).stderr
+    assert node.json("connector", "list") == []
+    for _ in range(2):
+        node.cli(*command, "--table=parts=stock")
+    assert [loader.values(table) for table in ("parts", "stock", "bins")] == [[], [7, 8], [7, 8]]
+    node.cli("connector", "delete", "depot", "--yes")
+
+
 def test_each_folder_has_its_own_table(node: Node) -> None:
     loader = Loader(node, node.source)
     for n, folder in enumerate(("seats", "partners")):
