@@ -110,7 +110,6 @@ struct Entries<'a> {
     sheet: &'a Sheet,
     /// Those whose tables the user can see.
     sheets: Vec<&'a Sheet>,
-    error: String,
     inputs: Vec<Input>,
     headings: Vec<String>,
     rows: Vec<Vec<String>>,
@@ -200,7 +199,7 @@ fn input(sheet: &Sheet, column: &pb::Column, accounts: &[Vec<String>]) -> Input 
     }
 }
 
-async fn render(cx: &Context, sheet: &Sheet, error: String) -> Result<Response> {
+async fn render(cx: &Context, sheet: &Sheet) -> Result<Response> {
     let columns = columns(cx, sheet).await?;
     let sql = "SELECT account, concat_ws(' ', max(nullif(account_number, account)), \
                min(account_name)) FROM gold.journal_accounts GROUP BY 1 ORDER BY min(position), 1";
@@ -225,11 +224,11 @@ async fn render(cx: &Context, sheet: &Sheet, error: String) -> Result<Response> 
     let tables = catalog::tables(cx, pb::Layer::Silver).await?;
     let is_listed = |other: &&Sheet| tables.iter().any(|table| table.name == other.table);
     let sheets = SHEETS.iter().filter(is_listed).collect();
-    cx.render(page, &Entries { sheet, sheets, error, inputs, headings, rows })
+    cx.render(page, &Entries { sheet, sheets, inputs, headings, rows })
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
-    Box::pin(render(&cx, sheet(&cx)?, String::new())).await
+    Box::pin(render(&cx, sheet(&cx)?)).await
 }
 
 pub(super) async fn template(cx: Context) -> Result<Response> {
@@ -284,10 +283,8 @@ pub(super) async fn upload(cx: Context, headers: HeaderMap, body: Body) -> Resul
     let name = form.next_file().await?.ok_or_else(|| Error::invalid("choose a file"))?;
     let mut content = Vec::new();
     form.copy(&mut content).await?;
-    match Box::pin(store(&cx, sheet.table, &name, &content)).await {
-        Err(e) if e.code == Code::InvalidArgument => Box::pin(render(&cx, sheet, e.message)).await,
-        loaded => Ok(confirm(&cx, sheet, &loaded?)),
-    }
+    let loaded = Box::pin(store(&cx, sheet.table, &name, &content)).await?;
+    Ok(confirm(&cx, sheet, &loaded))
 }
 
 /// Loads a file as a whole, or not at all.

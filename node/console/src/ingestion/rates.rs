@@ -2,10 +2,9 @@
 
 use askama::Template;
 use axum::body::{Body, to_bytes};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::HeaderMap;
 use lakewright_api::admin as pb;
 use lakewright_proto::Action;
-use tonic::Code;
 
 use super::multipart::Multipart;
 use super::view;
@@ -30,8 +29,6 @@ struct Rates<'a> {
     wanted: &'a str,
     /// The query string that selects the pack.
     query: String,
-    /// Why a file was refused.
-    error: String,
 }
 
 fn request(cx: &Context) -> pb::ConfigureRatesRequest {
@@ -40,11 +37,7 @@ fn request(cx: &Context) -> pb::ConfigureRatesRequest {
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
-    render(&cx, String::new()).await
-}
-
-async fn render(cx: &Context, error: String) -> Result<Response> {
-    let sheet = cx.admin().configure_rates(request(cx)).await?.into_inner();
+    let sheet = cx.admin().configure_rates(request(&cx)).await?.into_inner();
     let currency = |rates: &[pb::ExchangeRate]| Currency {
         code: rates[0].currency.clone(),
         is_followed: sheet.followed.contains(&rates[0].currency),
@@ -53,14 +46,11 @@ async fn render(cx: &Context, error: String) -> Result<Response> {
     let currencies = sheet.rates.chunk_by(|a, b| a.currency == b.currency).map(currency).collect();
     let wanted = cx.param("currency").split(',').next().unwrap_or_default();
     let query = url("", &[("pack", sheet.pack.as_str())]);
-    let mut page = match cx.can(Action::ReadPacks) {
+    let page = match cx.can(Action::ReadPacks) {
         true => view::page("packs", "Exchange rates").parent("Packs", "/packs"),
         false => view::page("close", "Exchange rates").parent("Month end", "/close"),
     };
-    if !error.is_empty() {
-        page = page.status(StatusCode::BAD_REQUEST);
-    }
-    cx.render(page, &Rates { cx, sheet, currencies, wanted, query, error })
+    cx.render(page, &Rates { cx: &cx, sheet, currencies, wanted, query })
 }
 
 pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
@@ -87,23 +77,16 @@ pub(super) async fn upload(cx: Context, headers: HeaderMap, body: Body) -> Resul
     if !cx.can(Action::ChangeRates) {
         return Err(Error::denied("your role cannot change exchange rates"));
     }
-    match Box::pin(save_file(&cx, &headers, body)).await {
-        Err(e) if e.code == Code::InvalidArgument => render(&cx, e.message).await,
-        saved => saved,
-    }
-}
-
-async fn save_file(cx: &Context, headers: &HeaderMap, body: Body) -> Result<Response> {
     let body = to_bytes(body, MAX_FILE_BYTES).await.map_err(|_| {
         Error::invalid(format!("a file of rates can have at most {} KiB", MAX_FILE_BYTES >> 10))
     })?;
     let kind = headers.get("content-type").and_then(|v| v.to_str().ok()).unwrap_or_default();
     let mut form = Multipart::new(kind, Body::from(body))?;
-    let mut change = request(cx);
+    let mut change = request(&cx);
     if form.next_file().await?.is_none() || form.copy(&mut change.csv).await? == 0 {
         return Err(Error::invalid("the file has no rates"));
     }
-    save(cx, change).await
+    save(&cx, change).await
 }
 
 async fn save(cx: &Context, change: pb::ConfigureRatesRequest) -> Result<Response> {
