@@ -297,7 +297,8 @@ impl Reader<'_> {
             let [day, entry, account, number, is_correction, source] =
                 ["day", "entry", "account", "account_number", "is_correction", "source_table"]
                     .map(|column| lines.get(row, column).unwrap_or_default());
-            let mut text = format!("{}: {}", fmt::label(entry), fmt::label(account));
+            let name = fmt::label(&account.replace("aws_", "AWS_"));
+            let mut text = format!("{}: {name}", fmt::label(entry));
             text.extend((number != account).then(|| format!(" ({number})")));
             text.extend((is_correction == "true").then_some(", correcting a closed month"));
             let usd = |column: &str| match lines.get(row, column) {
