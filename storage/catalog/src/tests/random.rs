@@ -169,7 +169,7 @@ fn command(w: &mut World, step: &Step, known: &mut Known) -> Option<Command> {
         }
         Step::Wait { shard, back, resumes } => {
             let (shard, rights) = &known.shards[*shard];
-            let why = (!resumes).then(|| "a quota".to_owned());
+            let why = (!resumes).then(|| "a quota".to_owned().into());
             Command::RunWaits { run: known.run?, shard: *shard, epoch: rights.of(*back), why }
         }
         Step::PutNode { node, other } => {
