@@ -27,6 +27,8 @@ struct Editor {
     charts: Vec<Choice>,
     output: Option<Output>,
     error: Markup,
+    /// Whether to point to the page that changes a table, which the editor cannot do.
+    offers_rename: bool,
 }
 
 struct Output {
@@ -72,8 +74,11 @@ fn render(
     output: Option<Output>,
     error: Markup,
 ) -> Result<Response> {
+    let sql = text(params);
+    let alters_table = Script::parse(&sql).is_ok_and(|script| script.alters_table());
     let editor = Editor {
-        sql: text(params),
+        offers_rename: alters_table && cx.can(crate::Action::ManagePacks),
+        sql,
         owner: format!("{}/{}", cx.tenant(), cx.email()),
         charts: choices(["auto", "bar", "line", "none"], params.get("chart")),
         output,

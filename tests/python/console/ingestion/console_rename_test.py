@@ -55,6 +55,9 @@ def test_rename_and_round(site: Site, visit: Visit) -> None:
     site.cli(owner, "load", files / "feb.csv", "--name", "spend")
     assert rows(site, owner, "SELECT amount FROM spend ORDER BY id") == [(11,), (7,), (2,)]
 
+    refused = site.http(owner).post("/sql", {"q": "ALTER TABLE spend RENAME amount TO total"})
+    assert 'href="/find?q=rename"' in refused.text
+
     analyst = visit(site.user("renames", "analyst"))
     analyst.goto("/find?q=rename")
     expect(analyst.locator("main")).not_to_contain_text("Rename spend")

@@ -124,6 +124,13 @@ impl Script {
         (is_query && self.before.iter().all(is_neutral)).then_some(self.last.text.as_str())
     }
 
+    pub fn alters_table(&self) -> bool {
+        self.before
+            .iter()
+            .chain([&self.last])
+            .any(|statement| statement.words == ["alter", "table"])
+    }
+
     pub fn ends_with_setting(&self) -> bool {
         self.last.is_setting()
     }
