@@ -56,6 +56,7 @@ def test_a_report_is_built_from_a_question_a_query_and_a_table(
     page.get_by_label("Title of the new report").fill("Sales")
     review(page, "report-add")
     add(page, "By month", "Lines")
+    page.wait_for_url("**/reports/*")
     path = page.url.removeprefix(site.url)
 
     page.goto("/sql")
@@ -193,10 +194,11 @@ def test_a_watched_report_sends_its_figures(site: Site, token: str, visit: Visit
         assert "467" in " ".join(inbox.next())
 
         page.get_by_role("button", name="Watching").click()
-        press(page, "Set threshold")
+        press(page, "Watch this figure")
         expect(page.get_by_text("choose a threshold")).to_be_visible()
         page.get_by_label("When above").fill("400")
-        press(page, "Set threshold")
+        review(page, "report-watch")
+        press(page, "Watch this figure")
         assert inbox.next()[1].endswith("467, which is above 400")
     page.reload()
     page.get_by_role("button", name="Watching").click()
