@@ -17,6 +17,7 @@ mod metrics;
 mod opportunity;
 pub(crate) mod report;
 mod report_editor;
+mod restatements;
 mod result;
 mod saved;
 mod search;
