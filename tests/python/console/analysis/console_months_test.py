@@ -74,7 +74,7 @@ def test_a_closed_figure_is_shown_until_its_restatement_is_accepted(site: Site, 
     [figure, _] = json.loads(site.cli(token, "report", "show", "sales", "--period", month))[
         "blocks"
     ]
-    assert figure["rows"] == [["300000.00"]] and figure["notices"] == [note]
+    assert figure["rows"] == [["300000.0000000000"]] and figure["notices"] == [note]
 
     wait_until("a restatement", lambda: "Restated" in client.get("/close?month=2025-01").text, 120)
     assert "<td>source -50.00</td>" in ok(client.get("/close?month=2025-01"))
