@@ -96,8 +96,6 @@ struct Board {
     caveats: Caveats,
     sections: Vec<Section>,
     withheld: u64,
-    /// The closed months that have changed, for a reader who gets no alerts.
-    restated: Vec<Link>,
 }
 
 /// The page on which blocks are shown.
@@ -269,11 +267,5 @@ pub(super) fn render(answers: &Answers<'_>, done: &[Done], place: Place) -> Resu
     let opening =
         sections.first().is_some_and(|first| first.has_figures).then(|| sections.remove(0));
     let caveats = Caveats::of(answers, done)?;
-    let is_told = place == Place::Home && !answers.cx.can(Action::ReadAlerts);
-    let changed = answers.closed.all().filter(|(_, closing)| is_told && closing.restated > 0);
-    let restated = Vec::from_iter(changed.map(|(text, closing)| Link {
-        text,
-        href: url("/close", &[("month", closing.month.as_str())]),
-    }));
-    Ok(Board { opening, caveats, sections, withheld, restated }.render()?)
+    Ok(Board { opening, caveats, sections, withheld }.render()?)
 }
