@@ -61,10 +61,7 @@ pub(super) fn describe(metrics: &[pb::Metric], figure: &pb::ClosedFigure) -> (Li
         closed: shown(&look, &figure.value),
         current: shown(&look, if figure.restated { &figure.current } else { &figure.value }),
         change: shown(&look, &figure.change),
-        cause: match figure.why.as_str() {
-            "" if figure.restated => "Not yet determined".to_owned(),
-            why => with_amounts(why),
-        },
+        cause: with_amounts(&figure.why),
         links: Vec::new(),
     };
     (line, look)

@@ -6,7 +6,7 @@ mod payout;
 mod restated;
 mod review;
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use askama::Template;
 use axum::Router;
@@ -16,6 +16,7 @@ use lakewright_api::admin as pb;
 
 use self::figures::{Line, closings, describe, metrics, name_of};
 use super::report::{self, headlines};
+use super::restatements::Restatements;
 use super::{Link, page};
 use crate::web::{Context, Form, Response, Result, fmt, optional, url};
 
@@ -40,7 +41,7 @@ struct MonthEnd<'a> {
     title: String,
     /// The value and the label of each month, and whether it is selected.
     months: Vec<(String, String, bool)>,
-    restated_months: Vec<Link>,
+    restatements: Restatements,
     has_feeds: bool,
     /// The query of the journal's download.
     journal: Option<String>,
@@ -79,21 +80,17 @@ async fn show(cx: Context) -> Result<Response> {
     let all = closings(&cx, "").await?;
     let locking = all.iter().rfind(|closing| !closing.locked.is_empty() && closing.month >= month);
     let locked_by = locking.map(|closing| name_of(&closing.month)).transpose()?.unwrap_or_default();
-    // The number of restated figures of each month, if it is closed.
-    let mut states: BTreeMap<String, Option<u32>> =
-        (0..MONTHS).map(months_ago).chain([month.clone()]).map(|month| (month, None)).collect();
-    states.extend(all.into_iter().map(|c| (c.month, Some(c.restated))));
-    let mut stored = match states.get(&month) {
-        Some(Some(_)) => closings(&cx, &month).await?,
-        _ => Vec::new(),
-    };
-    let (mut months, mut restated_months) = (Vec::new(), Vec::new());
-    for (value, restated) in states.into_iter().rev() {
-        let (text, is_selected) = (name_of(&value)?, value == month);
-        let label = format!("{text}{}", if restated.is_some() { " (closed)" } else { "" });
-        if restated > Some(0) && !is_selected {
-            restated_months.push(Link { text, href: url("/close", &[("month", value.as_str())]) });
-        }
+    let restatements = Restatements::among(&all, &month);
+    let closed = BTreeSet::from_iter(all.into_iter().map(|closing| closing.month));
+    let mut stored =
+        if closed.contains(&month) { closings(&cx, &month).await? } else { Vec::new() };
+    let mut offered = closed.clone();
+    offered.extend((0..MONTHS).map(months_ago).chain([month.clone()]));
+    let mut months = Vec::new();
+    for value in offered.into_iter().rev() {
+        let state = if closed.contains(&value) { " (closed)" } else { "" };
+        let label = format!("{}{state}", name_of(&value)?);
+        let is_selected = value == month;
         months.push((value, label, is_selected));
     }
     let metrics = metrics(&cx).await?;
@@ -127,7 +124,7 @@ async fn show(cx: Context) -> Result<Response> {
         month,
         title,
         months,
-        restated_months,
+        restatements,
         has_feeds,
         journal,
         locked_by,

@@ -2,12 +2,15 @@
 
 use std::collections::HashSet;
 
+use askama::Template as _;
 use lakewright_api::admin as pb;
 use lakewright_metrics::report::Show;
+use lakewright_proto::Action;
 use lakewright_reports::task::Done;
 
 use super::answers::{self, Answers};
 use super::board::{self, Place};
+use crate::analysis::restatements::Restatements;
 use crate::web::{Context, Response, Result};
 
 /// Selects a month in place of the blocks' own periods.
@@ -37,7 +40,13 @@ async fn render(cx: &Context, request: pb::AnswerReportRequest, place: Place) ->
 /// Returns the headlines of Home as HTML, which is empty unless the reader may see some with data.
 pub(crate) async fn home(cx: &Context) -> Result<String> {
     let page = pb::ReportPage::Home.into();
-    render(cx, pb::AnswerReportRequest { page, ..Default::default() }, Place::Home).await
+    let request = pb::AnswerReportRequest { page, ..Default::default() };
+    let figures = render(cx, request, Place::Home).await?;
+    // Others get an alert, or have no page for it.
+    if cx.can(Action::ReadAlerts) || !cx.can(Action::CloseMonths) {
+        return Ok(figures);
+    }
+    Ok(Restatements::read(cx).await?.render()? + &figures)
 }
 
 /// Like [`home`], for the page of a month.
