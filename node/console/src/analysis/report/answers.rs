@@ -8,7 +8,6 @@ use lakewright_api::admin as pb;
 use lakewright_metrics::Calendar;
 use lakewright_metrics::report::Link;
 use lakewright_proto::Action;
-use lakewright_reports::closed::ClosedMonths;
 use lakewright_reports::task::{Done, Outcome};
 use lakewright_reports::wire::ReportAnswer;
 use lakewright_reports::workbook::XLSX;
@@ -26,7 +25,6 @@ const CONCURRENT_QUERIES: usize = 4;
 pub(super) struct Answers<'a> {
     pub cx: &'a Context,
     pub calendar: Calendar,
-    pub closed: ClosedMonths,
     tables: Vec<pb::Table>,
 }
 
@@ -44,7 +42,7 @@ impl<'a> Answers<'a> {
             catalog::tables(cx, pb::Layer::Gold).boxed(),
             catalog::tables(cx, pb::Layer::Silver).boxed(),
         );
-        let ReportAnswer { calendar, closed, version, done } =
+        let ReportAnswer { calendar, version, done, .. } =
             ReportAnswer::decode(response?.into_inner())?;
         for block in &done {
             match &block.outcome {
@@ -56,7 +54,7 @@ impl<'a> Answers<'a> {
             }
         }
         let tables = Vec::from_iter(gold?.into_iter().chain(silver?));
-        Ok((Self { cx, calendar, closed, tables }, done))
+        Ok((Self { cx, calendar, tables }, done))
     }
 
     /// Runs a few jobs at a time, and returns their results in order.
