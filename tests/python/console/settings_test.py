@@ -137,6 +137,11 @@ def test_a_model_is_uploaded_as_a_folder_and_chosen(
         page.get_by_label("Model", exact=True).select_option(label=label)
         press(page, "Save model")
         assert settings(site, token)["embedding_model"] == value
+    site.cli(token, "pack", "set", "notes", "embedding_model=newer")
+    page.get_by_label("Model", exact=True).select_option(label="tiny")
+    press(page, "Save model")
+    expect(page.get_by_role("alert")).to_contain_text("Not saved")
+    assert settings(site, token)["embedding_model"] == "newer"
 
 
 def test_a_new_range_never_resets_a_setting_silently(site: Site, tmp_path: Path) -> None:
