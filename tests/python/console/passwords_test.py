@@ -45,6 +45,14 @@ def test_an_invited_colleague_signs_in_again(
         assert connection.execute("SELECT current_user").fetchone() == ("Eve@team.example",)
     assert PASSWORD not in site.cli(admin, "audit") + site.node.logged()
 
+    page.goto("/tokens")
+    page.get_by_role("link", name="Change password").click()
+    page.get_by_label("Current password").fill(PASSWORD)
+    for label in ("New password", "Repeat it"):
+        page.get_by_label(label).fill(f"{PASSWORD} again")
+    page.get_by_role("button", name="Change password").click()
+    page.get_by_text("Changed your password.").wait_for()
+
 
 def test_only_the_newest_invitation_works_and_only_once(site: Site, admin: str) -> None:
     first = invite(site, admin, "max@team.example", "--role=analyst")
