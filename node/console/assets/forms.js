@@ -28,6 +28,8 @@
     });
   }
 
+  const namesOf = (form) => [...new Set(keyed(form).map(([, field]) => field.name))];
+
   function valueOf(field) {
     if (isBox(field)) return field.checked;
     return field.options ? [...field.selectedOptions].map((option) => option.value) : field.value;
@@ -49,14 +51,18 @@
 
   // Only changes are restored, so that the other fields show what someone else has saved meanwhile.
   function describe(form) {
+    const names = namesOf(form).slice(0, 8);
     const changed = keyed(form).filter(([, field]) => String(valueOf(field)) !== String(defaultOf(field)));
     const changes = changed.map(([key, field]) => [key, valueOf(field)]);
-    return { action: form.getAttribute("action"), hidden: hiddenOf(form).slice(0, 8), changes };
+    return { action: form.getAttribute("action"), hidden: hiddenOf(form).slice(0, 8), names, changes };
   }
 
   function restore(notice) {
-    const { action, hidden, changes } = JSON.parse(notice.dataset.typed);
-    const likeness = (form) => hiddenOf(form).filter((field) => hidden.includes(field)).length;
+    const { action, hidden, names = [], changes } = JSON.parse(notice.dataset.typed);
+    // Several forms of a page can have one action.
+    const likeness = (form) =>
+      hiddenOf(form).filter((field) => hidden.includes(field)).length +
+      namesOf(form).filter((name) => names.includes(name)).length;
     const [form] = [...main.querySelectorAll('form[method="post"]')]
       .filter((candidate) => candidate.getAttribute("action") === action)
       .sort((a, b) => likeness(b) - likeness(a));

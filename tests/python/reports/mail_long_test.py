@@ -118,7 +118,7 @@ def test_a_copy_of_the_lake_sends_nothing(tmp_path: Path) -> None:
         with Node(tmp_path / "copy", SETTINGS) as shop.node:
             assert "this lake is a copy" in shop.run("mail", "send", "shop", check=False).stderr
             assert server.received == []
-            shop.node.cli("cluster", "place", "--moved", "--yes")
+            shop.node.cli("cluster", "place", "--moved")
             server.take(1)
 
 

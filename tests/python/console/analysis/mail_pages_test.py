@@ -67,6 +67,7 @@ def test_a_viewer_schedules_a_report(site: Site, visit: Visit, tmp_path: Path) -
         admin.get_by_role("link", name="See the reports by e-mail").click()
         expect(admin.locator("#mailings")).to_contain_text("board@outside.example: the mail server")
         review(admin, "mail server")
+        expect(admin.get_by_role("button", name="Stop")).to_be_in_viewport(ratio=1)
         press(admin, "Stop")
         admin.goto("/")
         expect(admin.locator("main")).not_to_contain_text("e-mail was not sent")
