@@ -206,7 +206,8 @@ pub(super) fn of_held_files(cx: &Context, table: &pb::Table) -> Option<Problem> 
         return None;
     }
     let name = qualified(table);
-    let mut detail = "The table lacks their records, which could double or delete rows.".to_owned();
+    let mut detail =
+        "The table lacks the held records, which could double or delete rows.".to_owned();
     let action = match cx.can(Action::MaintainTables) {
         true => "Decide",
         false => {
