@@ -8,7 +8,8 @@ from playwright.sync_api import Page, expect
 
 
 def press(page: Page, name: str) -> None:
-    with page.expect_navigation(timeout=180_000):
+    # A form that answers another replaces its history entry first, which counts as a navigation.
+    with page.expect_event("load", timeout=180_000):
         page.get_by_role("button", name=name, exact=True).click()
 
 
