@@ -155,7 +155,7 @@ impl Block {
     }
 
     /// Names the time that an answer covers, as in "last month". It is empty if nothing limits the
-    /// block or its report.
+    /// block or its report, or if a notice says that the block ignores the period.
     pub fn period_words(
         &self,
         query: &BlockQuery,
@@ -164,6 +164,9 @@ impl Block {
     ) -> String {
         if query.dates != Dates::default() || selection.dates == Dates::default() {
             return query.dates.words(calendar);
+        }
+        if query.notices.iter().any(|notice| [NO_PERIOD, AS_OF_TODAY].contains(&notice.as_str())) {
+            return String::new();
         }
         let has_history = match &query.bound {
             Some(ask) => ask.grain().is_some() && !ask.metrics[0].is_balance,
