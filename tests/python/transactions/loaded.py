@@ -165,7 +165,8 @@ class Loaded(Lifetime):
         before = self.model()
         at = self.log.index(old)
         new = self.draw(f"new{next(self.numbers)}")
-        flags = ["--replace-file", f"{old.file}.csv"]
+        (path,) = self.node.source.glob(f"{old.file}.*")
+        flags = ["--replace-file", path.name]
         (preview,) = self.node.json(*self.command(new), *flags, "--dry-run")
         self.node.cli(*self.command(new), *flags)
         self.log[at] = new
