@@ -32,6 +32,7 @@ def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
     node, own, system = api
     config = {"url": str(node.source), "stream": "opportunity"}
     own("CreateConnector", name="c", kind="CONNECTOR_KIND_FILES", config_json=json.dumps(config))
+    own("CreateConnector", name="p", kind="CONNECTOR_KIND_PUSH", config_json='{"stream": "s"}')
     user = own("CreateUser", email="u@acme.example", roles=["ROLE_ANALYST"])["id"]
     saved = own("SaveBookmark", name="w", address="/sql?q=SELECT+1")["id"]
     packs = [
@@ -58,6 +59,7 @@ def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
                     "connector": "c",
                     "config_json": json.dumps({**config, "poll_ms": n * 1_000}),
                 },
+                "ChangeCredentials": {"connector": "p", "values": {"secret": str(n) * 40}},
                 "SetSchedule": {"connector": "c", "cron": f"{n} 0 1 1 *"},
                 "PinPack": {"pack": packs[n - 1]["pack"]},
                 "ConfigurePack": {
