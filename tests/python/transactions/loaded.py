@@ -31,6 +31,8 @@ class Load:
     changes: int = 0
     # An earlier load of the same file, whose rows it starts with.
     beginning: "Load | None" = None
+    # How its file spells the hour, if that is not left to chance.
+    hour: str = ""
 
 
 class Loaded(Lifetime):
@@ -83,6 +85,7 @@ class Loaded(Lifetime):
 
     def command(self, load: Load, extra: str = "") -> list[str]:
         hour = self.rng.choice(HOURS) if self.is_keyed else HOURS[0]
+        hour = load.hour or hour
         lines = "".join(f"{hour},{slot},{note},{amount}\n" for slot, note, amount in load.rows)
         path = self.node.source / f"{load.file}.csv"
         path.write_text("hour,slot,note,amount\n" + lines + extra)
@@ -176,8 +179,12 @@ class Loaded(Lifetime):
         self.log[at] = old
 
     def step_malformed_line(self) -> None:
-        self.load(load := self.draw())
-        before, shorter = self.model(), Load(load.file, load.rows[1:], changes=self.changes)
+        # Times with and without an offset make the column text, whose spellings differ.
+        load = self.draw()
+        load.hour = HOURS[0]
+        self.load(load)
+        before = self.model()
+        shorter = Load(load.file, load.rows[1:], changes=self.changes, hour=load.hour)
         self.check_counts(self.load(shorter, extra=f"{HOURS[0]},99,red,1,surplus\n"), before)
 
     def step_failed_replace(self) -> None:
