@@ -199,7 +199,7 @@ def test_a_watched_report_sends_its_figures(site: Site, token: str, visit: Visit
         page.get_by_label("When above").fill("400")
         review(page, "report-watch")
         press(page, "Watch this figure")
-        assert inbox.next()[1].endswith("467, which is above 400")
+        assert inbox.next()[-1].endswith("467, which is above 400")
     page.reload()
     page.get_by_role("button", name="Watching").click()
     expect(page.get_by_text("when a figure is above 400")).to_be_visible()
