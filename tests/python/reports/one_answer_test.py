@@ -154,7 +154,7 @@ def test_a_figure_of_a_pack_has_its_own_watch(closed: Closed) -> None:
     unknown = shop.run(*watch, "--figure=Buyers", "--above=1", check=False)
     assert "available: Revenue, Orders" in unknown.stderr
     shop.run(*watch, "--figure=Orders", "--below=10")
-    assert closed.inbox.next()[1] == "Orders (as of today): 9, which is below 10"
+    assert closed.inbox.next()[1] == "Orders: 9, which is below 10"
     assert shop.apply(shop.export(), "--dry-run") == []
 
     shop.sales.write_text(SALES + LATE + "10,2025-03-01,Ada,,1.00\n")

@@ -81,14 +81,14 @@ def test_watched_reports_send_their_figures_and_are_exported(shop: Shop) -> None
             "  Ada: +$100.10",
             "  Bo: +$40.00",
             "  O'Neil: -$7.00",
-            "Goal (as of today): 42",
+            "Goal: 42",
             "Note: Goal: As of today, not of the chosen period",
         ]
         shop.run("report", "watch", "shop", "--webhook=team")
         assert [line for line in inbox.next() if not line.startswith(" ")] == [
             "Shop",
             "Revenue (2025): $215.10",
-            "Orders (as of today): 8",
+            "Orders: 8",
             "Note: Orders: Not limited to the period",
             "Note: Revenue omits 2 rows without a price",
         ]
