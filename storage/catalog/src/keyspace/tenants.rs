@@ -101,6 +101,12 @@ spaces! {
         }),
     }
 
+    /// The recent requests to send a report by e-mail at once.
+    MailRequests = 0xf3 "mail_requests": TenantId => Vec<MailRequest> {
+        since: Version2, wakes: Nobody, owner: tenant(Erased),
+        times: Some(|t, _, v| t.past(v.iter_mut().map(|request| &mut request.at))),
+    }
+
     /// SMTP servers.
     MailServers = 0xf2 "mail_servers": TenantId => MailServer {
         since: Version2, wakes: Tenant, owner: tenant(Erased), times: None,
