@@ -4,6 +4,7 @@ use lakewright_api::admin::load_files_response::Event;
 use lakewright_api::admin::{LoadOptions, LoadQuestion, RuleAnswer, RuleQuestion};
 use lakewright_connector::delivery::{Answer, Choice};
 use lakewright_proto::Error;
+use lakewright_proto::quote::shell_word;
 
 use super::Job;
 use crate::destination::Destination;
@@ -32,14 +33,6 @@ pub fn rule_question(table: &str, choice: &Choice, is_keyed: bool) -> RuleQuesti
         rows: choice.rows,
         answers: offered.map(answer).collect(),
         text: choice.message(table, is_keyed).text,
-    }
-}
-
-fn shell_word(text: &str) -> String {
-    let is_plain = |c: char| c.is_alphanumeric() || "_-./:=,@+".contains(c);
-    match text.chars().all(is_plain) {
-        true => text.to_owned(),
-        false => format!("'{}'", text.replace('\'', r"'\''")),
     }
 }
 
