@@ -28,7 +28,7 @@ impl ReadLoop {
     fn sliced_table(&self) -> Result<Table, WorkError> {
         let stream = &self.shard.stream;
         let table = ruling_table(&self.validator)?.map(|(table, _)| table);
-        table.ok_or_else(|| WorkError::Restart(format!("stream {stream} has no table")))
+        table.ok_or_else(|| WorkError::restart(format!("stream {stream} has no table")))
     }
 
     fn rejected(&self) -> Result<u64, WorkError> {
@@ -121,7 +121,7 @@ impl ReadLoop {
         let last = by.services.catalog.view().deliveries(&shard, 1)?.pop();
         let own = last.filter(|own| own.is_staged && own.offsets.contains(staged.first_offset));
         let id =
-            own.ok_or_else(|| WorkError::Restart(format!("the file history lacks {name}")))?.id();
+            own.ok_or_else(|| WorkError::restart(format!("the file history lacks {name}")))?.id();
         // A manifest or the connector's mode implies the rule.
         if table.rule() != Some(Rule::Replace(slice)) {
             record_rule(&by.services, "node", &table, Some(Rule::Replace(slice))).await?;
