@@ -109,7 +109,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         alerts.retain(|alert| !matches!(alert.kind.as_str(), "run_failed" | "delivery_held"));
     }
     let page =
-        view::page("runs", &format!("Run {}", fmt::short_id(&run.id))).parent("Runs", "/runs");
+        view::page("runs", &format!("Run of {}", run.connector)).parent("Runs", "/runs");
     let can_cancel = run.status() == pb::RunStatus::Running && cx.can(Action::RunConnectors);
     cx.render(
         page,
