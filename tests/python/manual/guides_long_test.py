@@ -76,7 +76,6 @@ def sales(node: Node) -> Terminal:
         "operations/access",
         "operations/erasure",
         "operations/health",
-        "operations/key-buckets",
         "operations/monitoring",
         "operations/storage-tiers",
         "operations/troubleshooting",
@@ -93,7 +92,7 @@ def test_an_example_with_counters(sales: Terminal, page: str) -> None:
     sales.check(page, numbers_vary=True)
 
 
-@pytest.mark.parametrize("page", ["checksums", "clocks", "plans", "recovery"])
+@pytest.mark.parametrize("page", ["checksums", "plans", "recovery"])
 def test_an_example_for_administrators(node: Node, sales: Terminal, page: str) -> None:
     as_administrator(node, sales).check(f"operations/{page}", numbers_vary=True)
 
@@ -293,5 +292,5 @@ def test_a_cluster(tmp_path: Path) -> None:
         wait_until("all report", lambda: None not in [node["behind"] for node in cluster.status()])
         administrator.check("operations/cluster", numbers_vary=True)
         terminal.load_example_pack()
-        terminal.check("operations/distributed-queries")
+        terminal.check("operations/parallelism")
         administrator.check("operations/upgrades")
