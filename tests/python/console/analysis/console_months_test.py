@@ -23,7 +23,7 @@ metrics:
 REPORT = """
 title: Sales
 blocks:
-  - {title: Revenue, show: figure, metrics: [revenue], headline: [home, month_end]}
+  - {title: Revenue, show: figure, metrics: [revenue], headline: [month_end]}
   - {title: All, show: figure, metrics: [stock], period: none}
 """
 
