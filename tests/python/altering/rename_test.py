@@ -27,20 +27,23 @@ def test_saved_items_prevent_a_rename_that_would_break_them(shop: Shop) -> None:
         query = mine("SaveBookmark", name="Counts", address="/sql?" + urlencode({"q": join}))
         report = theirs("SaveReport", definition=yaml.safe_dump(REPORT))
         total = "/metrics?" + urlencode({"metric": "silver:parts.sum_of_kg"})
-        question = theirs("SaveBookmark", name="Secret", address=total)
-        private = f"a private saved question of {address}"
+        question = mine("SaveBookmark", name="Weight", address=total)
+        # Private items neither prevent a rename nor show in its refusal.
+        spare = "/sql?" + urlencode({"q": "SELECT spare FROM parts"})
+        theirs("SaveBookmark", name="Secret", address=spare)
+        theirs("SaveReport", definition=yaml.safe_dump(REPORT | {"title": "Own", "shared": False}))
 
         refusal = shop.refused("rename", "parts", "stock")
-        assert all(item in refusal for item in ('"Counts"', 'report "Stock"', private)), refusal
-        assert "Secret" not in refusal
-        for column, item in (("n", '"Counts"'), ("bin", '"Stock"'), ("kg", private)):
+        assert all(item in refusal for item in ('"Counts"', 'report "Stock"', '"Weight"')), refusal
+        assert refusal.count("\n- ") == 3, refusal
+        for column, item in (("n", '"Counts"'), ("bin", '"Stock"'), ("kg", '"Weight"')):
             refusal = shop.refused("rename-column", "parts", column, "other")
             assert item in refusal and refusal.count("\n- ") == 1, refusal
-        # The query names only the other table's column of this name.
+        # "Counts" names only the other table's column of this name.
         shop.alter("rename-column", "parts", "spare", "extra")
 
         mine("DeleteBookmark", id=query["id"])
-        theirs("DeleteBookmark", id=question["id"])
+        mine("DeleteBookmark", id=question["id"])
         theirs("DeleteReport", id=report["id"])
     shop.alter("rename", "parts", "stock")
     assert shop.columns("stock") == ["id", "n", "bin", "kg", "extra"]

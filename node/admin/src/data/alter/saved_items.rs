@@ -49,7 +49,8 @@ impl SavedItem {
     }
 }
 
-/// Returns the items that name a table. Only its owner is told the name of a private one.
+/// Returns the items that name a table, among those that `reader` can see. Another user's private
+/// item is left out: a refusal would disclose what it reads, and only its owner could end it.
 pub(super) fn naming(
     view: &View<'_>,
     table: &Table,
@@ -75,13 +76,15 @@ pub(super) fn naming(
     }
     for ((tenant, owner, _), saved) in view.scan::<Bookmarks>(&table.tenant_id)? {
         let Some(user) = view.get::<Users>(&(tenant, owner))? else { continue };
-        let title = |kind: &str, is_shared: bool| match is_shared || owner == reader {
-            true => format!("{kind} {:?} of {}", saved.name, user.email),
-            false => format!("a private {kind} of {}", user.email),
-        };
+        let title = |kind: &str| format!("{kind} {:?} of {}", saved.name, user.email);
         match Saved::parse(&saved.address) {
-            Ok(Some(Saved::Own(report))) => add(title("report", report.is_shared), &report.blocks),
-            _ => add(title("saved question", false), question(&saved.address).as_slice()),
+            Ok(Some(Saved::Own(report))) if report.is_shared || owner == reader => {
+                add(title("report"), &report.blocks);
+            }
+            Ok(None) if owner == reader => {
+                add(title("saved question"), question(&saved.address).as_slice());
+            }
+            _ => {}
         }
     }
     Ok(items)
