@@ -51,8 +51,9 @@ impl Files {
     ) -> Result<Self, Error> {
         let mut texts = BTreeMap::new();
         for pb::ConfigurationFile { path, content } in given {
+            let content = content.trim_start_matches('\u{feff}');
             variables.in_text(content).map_err(|e| within(path, e))?;
-            if texts.insert(path.clone(), content.clone()).is_some() {
+            if texts.insert(path.clone(), content.to_owned()).is_some() {
                 return Err(invalid(format!("{path} is given twice")));
             }
         }

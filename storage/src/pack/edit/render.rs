@@ -5,6 +5,9 @@
 
 use serde_yaml_ng::Value;
 
+/// The words that are not strings without quotes. YAML 1.1, which many tools read, adds the last four.
+const KEYWORDS: [&str; 7] = ["null", "true", "false", "yes", "no", "on", "off"];
+
 /// Returns the keys and values of a collection.
 pub(super) fn members(value: &Value) -> Vec<(Option<&Value>, &Value)> {
     match value {
@@ -57,7 +60,7 @@ pub(super) fn flow(value: &Value) -> Option<String> {
         Value::String(text) => {
             let is_bare = text.starts_with(char::is_alphabetic)
                 && text.chars().all(|c| c.is_alphanumeric() || "_.-".contains(c))
-                && !["null", "true", "false"].iter().any(|word| text.eq_ignore_ascii_case(word));
+                && !KEYWORDS.iter().any(|word| text.eq_ignore_ascii_case(word));
             if is_bare { text.clone() } else { quoted(text) }
         }
         Value::Sequence(_) => format!("[{}]", list()?),

@@ -365,6 +365,12 @@ impl AdminService {
             sql_limits::check(&files).and_then(|()| Pack::parse(&files))
         };
         files.retain(|f| f.path != ADAPTATION);
+        for file in files.iter_mut() {
+            // The YAML parser takes a byte order mark for indentation.
+            if let Some(text) = file.content.strip_prefix("\u{feff}".as_bytes()) {
+                file.content = text.to_vec();
+            }
+        }
         let pack = match parse(files) {
             Ok(pack) if self.restate_decisions(tenant, &pack, files)? => parse(files),
             Err(_) => {

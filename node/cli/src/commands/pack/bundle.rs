@@ -24,6 +24,7 @@ pub(super) fn join(files: &[PackFile]) -> Vec<u8> {
 pub(super) fn split(text: &[u8]) -> Vec<PackFile> {
     let file = |path: &str| PackFile { path: path.to_owned(), content: Vec::new() };
     let (mut files, mut current) = (Vec::new(), file("entities.yaml"));
+    let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
     for line in text.split_inclusive(|byte| *byte == b'\n') {
         let header = std::str::from_utf8(line).unwrap_or_default().trim_end();
         match header.strip_prefix("# ").and_then(|rest| rest.strip_suffix(MARK)) {
