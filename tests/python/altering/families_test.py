@@ -2,6 +2,8 @@
 
 import json
 
+import yaml
+
 from .shop import Shop
 
 FAMILY = ["carts", "carts_items", "carts_items_taxes"]
@@ -61,3 +63,32 @@ def test_nothing_returns_while_a_childs_name_is_taken(shop: Shop) -> None:
     refused = shop.node.cli("table", "undelete", "carts", check=False)
     assert "silver.carts_items" in refused.stderr and silver(shop) == ["carts_items"]
     assert shop.values("carts_items") == [1, 2]
+
+
+def test_a_parent_stays_deleted_if_its_child_cannot_return(shop: Shop) -> None:
+    load_cart(shop, 70)
+    shop.alter("delete", "carts_items")
+    shop.alter("delete", "carts")
+    shop.node.cli("sql", "CREATE VIEW carts_items_taxes AS SELECT 1 AS n")
+    refused = shop.node.cli("table", "undelete", "carts_items", check=False)
+    assert "view carts_items_taxes" in refused.stderr and silver(shop) == []
+
+
+def test_a_family_returns_unchanged_to_a_pack_that_has_changed(shop: Shop) -> None:
+    def entities() -> dict[str, object]:
+        pack = yaml.safe_load(shop.node.cli("pack", "show", "carts", as_json=False).stdout)
+        return {entity["table"]: entity for entity in pack["entities"]}
+
+    load_cart(shop, 70)
+    family = entities()
+    tills = {"name": "tills", "table": "tills", "streams": ["tills"], "key": {"path": "$.id"}}
+    tills["fields"] = [{"name": "id", "type": "int64", "from": "$.id"}]
+    pack = {"pack": "carts", "entities": [*family.values(), tills]}
+    shop.pin("both", {"entities.yaml": yaml.safe_dump(pack)})
+    shop.alter("delete", "carts")
+    shop.alter("rename", "tills", "desks")
+    shop.node.cli("table", "undelete", "carts")
+    returned = entities()
+    assert returned.pop("desks") and returned == family
+    assert shop.values("carts_items_taxes", "rate") == [70, 71]
+    shop.verify("carts")

@@ -31,6 +31,13 @@ pub fn users(files: &[File], table: &str, column: Option<&str>) -> Result<Vec<St
     Ok(Rename { table, column, to: column.unwrap_or(table) }.apply(Draft::read(files)?, files)?.1)
 }
 
+/// Returns the parent of a child table, and the path of its list.
+fn list_of<'a>(pack: &'a Pack, table: &str) -> Option<(&'a Entity, String)> {
+    let list = pack.entities().iter().find(|entity| entity.table() == table)?.list()?;
+    let path = list.each.primary_text().strip_suffix("[*]").unwrap_or_default().to_owned();
+    Some((list.parent.as_ref(), path))
+}
+
 /// Removes a table and its search indexes. Returns `None` if the pack defines nothing else.
 pub fn drop_table(files: &[File], table: &str) -> Result<Option<Files>, Error> {
     let old = parse(files)?;
@@ -43,10 +50,8 @@ pub fn drop_table(files: &[File], table: &str) -> Result<Option<Files>, Error> {
     let mut draft = Draft::read(files)?;
     draft.entities.retain(|entity| entity.table != table);
     // Otherwise inference would add the child table again.
-    if let Some(list) = old.entities().iter().find(|of| of.table() == table).and_then(Entity::list)
-    {
-        let path = list.each.primary_text().strip_suffix("[*]").unwrap_or_default().to_owned();
-        let known = &mut draft.entity_mut(list.parent.table())?.known;
+    if let Some((parent, path)) = list_of(&old, table) {
+        let known = &mut draft.entity_mut(parent.table())?.known;
         known.retain(|other| *other != path);
         known.push(path);
     }
@@ -71,6 +76,12 @@ pub fn return_table(old: &[File], pinned: Option<&[File]>, table: &str) -> Resul
     let files = match pinned {
         Some(pinned) => {
             let mut draft = Draft::read(pinned)?;
+            if let Some((parent, path)) = list_of(&parse(old)?, table)
+                && !earlier.entity(parent.table())?.known.contains(&path)
+                && let Some(parent) = draft.entities.iter_mut().find(|e| e.name == parent.name())
+            {
+                parent.known.retain(|other| *other != path);
+            }
             draft.entities.push(earlier.entity(table)?.clone());
             draft.write(pinned)?
         }

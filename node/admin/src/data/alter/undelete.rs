@@ -95,6 +95,10 @@ impl AdminService {
         while let Some(parent) = self.deleted_parent(ancestors.last().unwrap_or(&deleted))? {
             ancestors.push(parent);
         }
+        // No ancestor returns for a table that cannot.
+        for head in ancestors.iter().chain([&deleted]) {
+            self.require_returnable(&self.deleted_family(head)?)?;
+        }
         for ancestor in ancestors.iter().rev() {
             Box::pin(self.undelete(&caller, ancestor)).await?;
             notes.push(format!("It belongs to {}, which is also back.", ancestor.qualified()));
@@ -142,6 +146,28 @@ impl AdminService {
         Ok(pack.files.into_iter().map(|file| (file.path, file.content)).collect())
     }
 
+    /// Returns a deleted table with the child tables that were deleted with it.
+    fn deleted_family(&self, head: &DeletedTable) -> Result<Vec<DeletedTable>, Error> {
+        let mut family = self.services().catalog.view().deleted_children(head)?;
+        family.push(head.clone());
+        Ok(family)
+    }
+
+    /// Fails if one of these tables cannot return, for example because its name is taken.
+    fn require_returnable(&self, family: &[DeletedTable]) -> Result<(), Error> {
+        for member in family {
+            self.services().catalog.view().check_undelete(member)?;
+            let Table { tenant_id, name, layer, .. } = &member.table;
+            let views = self.views(*tenant_id)?;
+            if views.all.get(name).is_some_and(|view| *layer == Layer::Gold || !view.is_table()) {
+                let why =
+                    format!("view {name} has taken the table's name; drop or rename it first");
+                return Err(Error::new(ErrorCode::AlreadyExists, why));
+            }
+        }
+        Ok(())
+    }
+
     /// Brings back a table and its child tables in one command, and returns notes for the user.
     async fn undelete(
         &self,
@@ -151,8 +177,7 @@ impl AdminService {
         let catalog = &self.services().catalog;
         let tenant = caller.tenant.id;
         let table = &deleted.table;
-        let mut family = catalog.view().deleted_children(deleted)?;
-        family.push(deleted.clone());
+        let mut family = self.deleted_family(deleted)?;
         // A fixed order prevents deadlocks.
         family.sort_by(|a, b| a.table.name.cmp(&b.table.name));
         let mut locks = Vec::new();
@@ -162,15 +187,7 @@ impl AdminService {
             locks.push(self.lock_table(caller, name, OperationKind::Alter, summary).await?);
         }
         let views = self.views(tenant)?;
-        for member in &family {
-            catalog.view().check_undelete(member)?;
-            let Table { name, layer, .. } = &member.table;
-            if views.all.get(name).is_some_and(|view| *layer == Layer::Gold || !view.is_table()) {
-                let why =
-                    format!("view {name} has taken the table's name; drop or rename it first");
-                return Err(Error::new(ErrorCode::AlreadyExists, why));
-            }
-        }
+        self.require_returnable(&family)?;
         let (record, pin) = match &deleted.sql {
             Some(own) => Some(self.plan_sql_return(&views, table, own).await?),
             None => deleted.was_pinned.then(|| self.plan_return(table, &family)).transpose()?,
