@@ -1,4 +1,4 @@
-//! Quotes names and strings for Lakewright's SQL and for PostgreSQL.
+//! Quotes names and strings for SQL and for a shell, and removes quoted values from messages.
 
 /// Returns a quoted identifier: `a"b` becomes `"a""b"`.
 pub fn identifier(name: &str) -> String {
@@ -9,6 +9,15 @@ pub fn identifier(name: &str) -> String {
 /// PostgreSQL session needs `standard_conforming_strings`.
 pub fn literal(text: &str) -> String {
     format!("'{}'", text.replace('\'', "''"))
+}
+
+/// Returns one word of a POSIX shell, quoted only if it must be: `it's` becomes `'it'\''s'`.
+pub fn shell_word(text: &str) -> String {
+    let is_plain = |c: char| c.is_alphanumeric() || "_-./:=,@+".contains(c);
+    match !text.is_empty() && text.chars().all(is_plain) {
+        true => text.to_owned(),
+        false => format!("'{}'", text.replace('\'', r"'\''")),
+    }
 }
 
 /// Replaces each quoted text of a message, which may be the value of a record, unless it is one of

@@ -12,6 +12,8 @@ use serde::{Deserialize, Serialize};
 
 pub use steps::Step;
 
+use crate::quote::shell_word;
+
 /// A step, and what it applies to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Remedy {
@@ -52,11 +54,11 @@ impl Remedy {
     /// first argument that the remedy lacks.
     pub fn command(&self) -> String {
         let program = if self.step.is_option() { "" } else { "lakewright " };
-        let mut arguments = self.arguments.iter();
+        let arguments = self.arguments.iter().map(|argument| shell_word(argument));
         let mut parts = self.step.spelling().split("{}");
         let mut command = format!("{program}{}", parts.next().unwrap_or_default());
-        for (literal, argument) in parts.zip(&mut arguments) {
-            command.extend([argument, literal]);
+        for (literal, argument) in parts.zip(arguments) {
+            command.extend([argument.as_str(), literal]);
         }
         command.trim_end().to_owned()
     }
@@ -221,7 +223,7 @@ mod tests {
         let resume = Step::ResumeConnector.on("a{}");
         let message = "it is paused".advise("; run `{}`", [resume.clone()]);
         let message = message.within(|text| format!("no run: {text}."));
-        assert_eq!(message.text, "no run: it is paused; run `lakewright connector resume a{}`.");
+        assert_eq!(message.text, "no run: it is paused; run `lakewright connector resume 'a{}'`.");
         assert_eq!(message.problem(), "no run: it is paused.");
         assert_eq!(Vec::from_iter(message.remedies()), [&resume]);
     }
@@ -232,6 +234,12 @@ mod tests {
         let whole = Step::RetypeColumn.on("t").with("c").with("TYPE");
         assert_eq!(whole.command(), "lakewright table retype-column t c TYPE");
         assert_eq!(Remedy::from(Step::DayFirst).command(), "--dates day-first");
+    }
+
+    #[test]
+    fn each_argument_is_one_word_of_a_shell() {
+        let retype = Step::RetypeColumn.on("t").with("it's $5 net").with("");
+        assert_eq!(retype.command(), r"lakewright table retype-column t 'it'\''s $5 net' ''");
     }
 
     #[test]

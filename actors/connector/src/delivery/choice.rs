@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::fmt;
 
 use lakewright_catalog::records::{Question, RecordSet, Slice};
+use lakewright_proto::quote::shell_word;
 use lakewright_proto::{Advice, Message, Remedy, Step};
 
 use super::exports::held_exports;
@@ -46,7 +47,7 @@ impl Answer {
         match self {
             Self::Append | Self::Merge => self.to_string(),
             Self::Table => "replace".to_owned(),
-            slice => format!("replace --slice {slice}"),
+            slice => format!("replace --slice {}", shell_word(&slice.to_string())),
         }
     }
 
