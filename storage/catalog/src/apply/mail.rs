@@ -1,10 +1,12 @@
 //! Stores mail servers and mailings, and lets only one node send each message. `records/mail.rs`
 //! defines the terms.
 
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Advise as _, ErrorCode, Step, TenantId};
 
+use crate::Rejection;
 use crate::command::{MailCommand, MailDelivery, MailStep, Reply};
-use crate::keyspace::{Bookmarks, MailServers, Mailings, Secrets, Tenants, Users};
+use crate::keyspace::{Bookmarks, MailRequests, MailServers, Mailings, Secrets, Tenants, Users};
 use crate::records::*;
 use crate::state::transaction::{ApplyError, Tx, refuse};
 use crate::state::view::Read as _;
@@ -12,7 +14,7 @@ use crate::state::view::Read as _;
 type Done = Result<Reply, ApplyError>;
 
 /// A change of the tenant's time zone moves an occurrence by less than this, and must not repeat it.
-const ZONE_MARGIN_US: i64 = 2 * 24 * 3_600 * 1_000_000;
+const ZONE_MARGIN_US: i64 = 2 * DAY_US;
 
 pub(super) fn apply(tx: &mut Tx<'_>, tenant: TenantId, command: &MailCommand) -> Done {
     match command {
@@ -31,9 +33,11 @@ pub(super) fn apply(tx: &mut Tx<'_>, tenant: TenantId, command: &MailCommand) ->
         MailCommand::SendNow(key) => {
             let mut mailing = need(tx, key)?;
             match mailing.round.as_mut().filter(|round| round.is_open()) {
+                Some(round) if round.retry_at == 0 => return Ok(Reply::Done),
                 Some(round) => end_delay(round),
                 None => mailing.round = Some(new_round(&mailing, tx.now)),
             }
+            count_request(tx, key)?;
             store(tx, key, &mailing)
         }
         MailCommand::Start(key, due) => {
@@ -53,6 +57,20 @@ pub(super) fn apply(tx: &mut Tx<'_>, tenant: TenantId, command: &MailCommand) ->
 
 fn need(tx: &mut Tx<'_>, key: &BookmarkKey) -> Result<Mailing, ApplyError> {
     tx.need::<Mailings>(key, || "the report's e-mail schedule".to_owned())
+}
+
+/// The count outlasts a mailing, so that deleting it and scheduling it again gains nothing.
+fn count_request(tx: &mut Tx<'_>, key: &BookmarkKey) -> Result<(), ApplyError> {
+    let (tenant, owner, _) = key;
+    let mut requests = tx.get::<MailRequests>(tenant)?.unwrap_or_default();
+    requests.retain(|request| request.at > tx.now - DAY_US);
+    let used = requests.iter().filter(|request| request.owner == *owner).count();
+    if used >= MailRequest::MAX_PER_DAY {
+        return Rejection::TooManyMailRequests.refuse(&[&MailRequest::MAX_PER_DAY]);
+    }
+    requests.push(MailRequest { owner: *owner, at: tx.now });
+    tx.put::<MailRequests>(tenant, &requests)?;
+    Ok(())
 }
 
 fn new_round(mailing: &Mailing, now: i64) -> MailRound {
@@ -97,9 +115,7 @@ fn set(
     tx.need::<Bookmarks>(key, || "the saved item".to_owned())?;
     let old = tx.get::<Mailings>(key)?;
     if old.is_none() && tx.scan::<Mailings>(&key.0)?.len() >= Mailing::MAX_PER_TENANT {
-        let limit = Mailing::MAX_PER_TENANT;
-        let message = format!("a tenant can send at most {limit} reports by e-mail");
-        return refuse(ErrorCode::ResourceExhausted, message);
+        return Rejection::TooManyMailings.refuse(&[&Mailing::MAX_PER_TENANT]);
     }
     let same_schedule = old.as_ref().filter(|old| old.schedule == schedule);
     let served_until = same_schedule.map_or(tx.now, |old| old.served_until);

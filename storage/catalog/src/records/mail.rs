@@ -109,6 +109,20 @@ impl Mailing {
     pub const MAX_PER_TENANT: usize = 100;
 }
 
+/// A request to send a mailing outside its schedule.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MailRequest {
+    /// The mailing's owner.
+    pub owner: UserId,
+    /// Microseconds since 1970.
+    pub at: i64,
+}
+
+impl MailRequest {
+    /// The most for one owner's mailings in 24 hours.
+    pub const MAX_PER_DAY: usize = 20;
+}
+
 /// One sending of a report to all of its recipients.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MailRound {

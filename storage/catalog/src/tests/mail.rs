@@ -6,7 +6,7 @@ use super::compat_samples::{command, space};
 use super::world::*;
 use crate::Read as _;
 use crate::command::{Command, MailCommand, MailDelivery, MailStep, SiteCommand};
-use crate::keyspace::{Conditions, MailServers, Mailings};
+use crate::keyspace::{Conditions, MailRequests, MailServers, Mailings};
 use crate::records::*;
 
 const SCHEDULE: MailSchedule = MailSchedule { day: MailDay::OfWeek(1), hour: 8, minute: 0 };
@@ -61,6 +61,7 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
     vec![
         space::<MailServers>(&server),
         space::<Mailings>(&mailing),
+        space::<MailRequests>(&vec![MailRequest { owner: owner(), at: 1 }]),
         command("Mail", mail(MailCommand::SetServer(server, Some(password)))),
         command("Mail-delete-server", mail(MailCommand::DeleteServer)),
         command("Mail-set", mail(MailCommand::Set(key(), SCHEDULE, recipients))),
@@ -129,6 +130,25 @@ fn two_nodes_start_one_round_and_claim_each_delivery_once() {
     w.done(start);
     w.done(mail(MailCommand::Set(key(), SCHEDULE, finished.recipients.clone())));
     assert_eq!(stored(&w), finished);
+}
+
+#[test]
+fn requests_to_send_at_once_are_limited_per_owner_and_day() {
+    let mut w = scheduled();
+    let send_anew = |w: &mut World| {
+        w.done(mail(MailCommand::Delete(key())));
+        w.done(mail(MailCommand::Set(key(), SCHEDULE, vec![outside("a")])));
+        w.propose(mail(MailCommand::SendNow(key())))
+    };
+    for _ in 0..MailRequest::MAX_PER_DAY {
+        send_anew(&mut w).unwrap();
+    }
+    // The open round needs no further request.
+    w.done(mail(MailCommand::SendNow(key())));
+    assert_eq!(send_anew(&mut w).unwrap_err().code, ErrorCode::ResourceExhausted);
+    assert_eq!(stored(&w).round, None);
+    w.now += lakewright_proto::time::DAY_US;
+    send_anew(&mut w).unwrap();
 }
 
 #[test]

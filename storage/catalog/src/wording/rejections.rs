@@ -117,6 +117,10 @@ rejections! {
         "shard {} has committed more files; compare them again";
     CommandExpired: UnknownOutcome,
         "the command reached the catalog too late";
+    TooManyMailings: ResourceExhausted,
+        "a tenant can send at most {} reports by e-mail";
+    TooManyMailRequests: ResourceExhausted,
+        "a user's reports can be sent on request only {} times in 24 hours; their schedules continue";
     WebhookChanged: Conflict,
         "webhook {} has changed since it was read; read it again and retry";
     ArchiveChanged: Conflict,
