@@ -179,6 +179,7 @@ impl Courier {
             sender: account.sender.clone(),
             recipient: addressee.address.parse().map_err(|_| MailFault::Unsupported)?,
             owner: owner.email.clone(),
+            is_personal: reader != owner.id,
             id: format!("{}.{}", delivery.round, hex::encode(&digest[..8])),
             schedule: schedule::in_words(self.mailing.schedule, &zone(&self.admin, self.key.0)?),
             link: has_link.then(|| format!("{console}/reports/{}", report.id)),

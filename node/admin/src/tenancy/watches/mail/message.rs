@@ -16,6 +16,8 @@ pub(super) struct Letter {
     pub recipient: Address,
     /// The owner's address.
     pub owner: String,
+    /// Whether it was computed with the rights of a user other than the owner.
+    pub is_personal: bool,
     /// The same for each attempt of a delivery.
     pub id: String,
     pub title: String,
@@ -64,7 +66,8 @@ impl Letter {
     pub fn write(self, export: Option<Export>) -> Result<Message, Error> {
         let content = self.content(export.as_ref());
         let mut builder = headers(&self.sender, &self.recipient, &self.id, &content.heading);
-        if let Ok(owner) = self.owner.parse() {
+        // A reply quotes the figures, which the owner may not be allowed to read.
+        if let Some(owner) = self.owner.parse().ok().filter(|_| !self.is_personal) {
             builder = builder.reply_to(Mailbox::new(None, owner));
         }
         let text = MultiPart::alternative_plain_html(content.plain(), content.html());
@@ -89,8 +92,14 @@ impl Letter {
                     .to_owned(),
             ),
         }
+        let recourse = match self.is_personal {
+            true => {
+                "Ask them to change or stop that. Your copy can show data that theirs does not."
+            }
+            false => "Reply to change or stop that.",
+        };
         content.paragraphs.push(format!(
-            "{} has this report sent to you {}. Reply to change or stop that.",
+            "{} has this report sent to you {}. {recourse}",
             self.owner, self.schedule
         ));
         content
