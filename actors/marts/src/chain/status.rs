@@ -4,7 +4,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Alerts;
 use lakewright_catalog::records::GoldBuild;
-use lakewright_proto::{Error, TenantId, boxed};
+use lakewright_proto::{Error, Message, TenantId, boxed};
 use lakewright_query::QueryEngine;
 use lakewright_storage::pack::Mart;
 
@@ -22,7 +22,7 @@ pub struct Status {
     /// Whether it or a mart that it reads is due to be built.
     pub is_stale: bool,
     /// Why it cannot be built.
-    pub error: Option<String>,
+    pub error: Option<Message>,
     /// Why it has never been built.
     pub waiting: Option<String>,
     /// The qualified names of its inputs. Empty while its `requires` is not met.
@@ -67,7 +67,7 @@ pub async fn status(
                         shape.reads.iter().map(|(layer, name)| format!("{layer}.{name}")).collect();
                     failure(services, &round, &due)?
                 }
-                Err(e) => Some(e.message.clone()),
+                Err(e) => Some(e.to_message()),
             };
             status.is_stale = !due.is_empty() || status.error.is_some();
         }
@@ -80,17 +80,17 @@ pub async fn status(
 }
 
 /// Returns the newest failure of one of these marts that no build has followed.
-fn failure(services: &Services, round: &Round, marts: &[usize]) -> Result<Option<String>, Error> {
+fn failure(services: &Services, round: &Round, marts: &[usize]) -> Result<Option<Message>, Error> {
     if marts.is_empty() {
         return Ok(None);
     }
     let alerts = services.catalog.view().scan::<Alerts>(&round.tenant)?;
-    let found = alerts.iter().rev().find(|(_, alert)| {
+    let newest = alerts.iter().rev().find(|(_, alert)| {
         alert.kind == "mart_failed"
             && marts.iter().map(|at| &round.nodes[*at]).any(|node| {
                 node.mart.name == alert.subject
                     && node.last.as_ref().is_none_or(|last| last.built_at < alert.at)
             })
     });
-    Ok(found.map(|(_, alert)| alert.display_message()))
+    Ok(newest.map(|(_, alert)| alert.to_message()))
 }

@@ -30,8 +30,7 @@ impl AdminService {
         }
         let mut marts: Vec<pb::Mart> = all.into_iter().map(message).collect();
         for mart in &mut marts {
-            caller.withhold(&mut mart.error);
-            caller.withhold(&mut mart.waiting);
+            withhold_causes(&caller, mart);
         }
         marts.sort_by(|a, b| a.name.cmp(&b.name));
         let r = request.get_ref();
@@ -127,7 +126,15 @@ impl AdminService {
     }
 }
 
+/// Removes what may quote data, unless the caller can read all of it.
+pub(crate) fn withhold_causes(caller: &crate::access::Caller, mart: &mut pb::Mart) {
+    caller.withhold(&mut mart.error);
+    caller.withhold(&mut mart.waiting);
+    mart.advice.retain(|advice| mart.error.contains(&advice.clause));
+}
+
 pub(crate) fn message(status: Status) -> pb::Mart {
+    let error = status.error.unwrap_or_default();
     let (mart, last) = (status.mart, status.last.as_ref());
     let took = last.and_then(|b| {
         prost_types::Duration::try_from(std::time::Duration::from_micros(
@@ -145,7 +152,8 @@ pub(crate) fn message(status: Status) -> pb::Mart {
             _ => "latest".to_owned(),
         },
         stale: status.is_stale,
-        error: status.error.unwrap_or_default(),
+        advice: lakewright_api::advice::encode(&error.advice),
+        error: error.text,
         waiting: status.waiting.unwrap_or_default(),
         reads: status.reads,
         refresh: last.map(GoldBuild::method).unwrap_or_default().to_owned(),

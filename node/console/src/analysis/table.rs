@@ -51,6 +51,8 @@ struct Table {
     state: Markup,
     can_rebuild: bool,
     dead_letters_href: String,
+    /// Why the mart cannot be built, with the remedies.
+    failure: Option<Markup>,
     notices: Vec<String>,
     /// The number of held files, and how to decide about them.
     held: Option<(u64, Markup)>,
@@ -141,7 +143,8 @@ async fn describe(cx: &Context, name: &str) -> Result<Table> {
     body.rows = fmt::count(found.table.as_ref().map_or(0_u64, |table| table.rows));
     if let Some(mart) = &mart {
         (body.state, body.rows) = (mart_state(mart), fmt::count(mart.rows));
-        body.notices = vec![mart.error.clone(), mart.waiting.clone()];
+        body.failure = (!mart.error.is_empty()).then(|| cx.show(&mart.error, &mart.advice));
+        body.notices = vec![mart.waiting.clone()];
         body.can_rebuild = cx.can(Action::RunConnectors);
     }
     if let Some(rebuild) = found.rebuild.filter(|rebuild| !rebuild.reason.is_empty()) {

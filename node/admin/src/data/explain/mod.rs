@@ -56,8 +56,7 @@ impl AdminService {
         let mut found =
             Box::pin(self.explain_stored(&caller, &reader, request.into_inner())).await?;
         if let Some(mart) = &mut found.mart {
-            caller.withhold(&mut mart.error);
-            caller.withhold(&mut mart.waiting);
+            super::marts::withhold_causes(&caller, mart);
         }
         Ok(granted::granted(&reader, found))
     }
