@@ -1,5 +1,6 @@
 //! Proposes commands to the log and reports their outcomes.
 
+use std::borrow::Cow;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
@@ -166,11 +167,6 @@ impl Catalog {
     ) -> Result<Reply, ProposeError> {
         let expected = self.condition(None, expected.as_ref()).map_err(ProposeError::NotDone)?;
         command.limit_statistics();
-        if let Some(advice) = command.advice_mut().filter(|advice| !advice.is_empty())
-            && self.require(Feature::Version2).is_err()
-        {
-            advice.clear();
-        }
         let stamp = self.stamp().map_err(ProposeError::NotDone)?;
         let envelope = Envelope { stamp, expected, ..Envelope::new(principal, command) };
         self.propose_envelope(&envelope).await
@@ -188,9 +184,19 @@ impl Catalog {
         Ok(is_supported.then_some(view.version()?))
     }
 
+    /// Removes the advice of a command's message while a node could not decode it.
+    fn readable_by_all<'a>(&self, envelope: &'a Envelope) -> Cow<'a, Envelope> {
+        let mut envelope = Cow::Borrowed(envelope);
+        if self.require(Feature::Version2).is_err() {
+            envelope.to_mut().command.advice_mut().into_iter().for_each(Vec::clear);
+        }
+        envelope
+    }
+
     /// Proposes a command that already has an ID. Unless it has a stamp, it can be repeated for a day.
     #[boxed]
     pub async fn propose_envelope(&self, envelope: &Envelope) -> Result<Reply, ProposeError> {
+        let envelope = &*self.readable_by_all(envelope);
         let durability = envelope.durability();
         let journal = self.journal.get().and_then(Weak::upgrade);
         let Some(journal) = journal.filter(|_| durability != Durability::Deferred) else {

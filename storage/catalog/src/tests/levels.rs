@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
-use lakewright_proto::{ErrorCode, Feature, NodeId};
+use lakewright_proto::{Advise as _, ErrorCode, Feature, NodeId, Step};
 
 use super::world::*;
 use crate::command::*;
+use crate::keyspace::Alerts;
 use crate::levels::{LEVEL, PREVIOUS_LEVEL};
-use crate::records::{NodeRecord, NodeState, Status};
-use crate::{Catalog, CatalogStore, LocalProposer, ProposeError};
+use crate::records::{Alert, NodeRecord, NodeState, Status};
+use crate::{Catalog, CatalogStore, LocalProposer, ProposeError, Read as _};
 
 /// A node after it was upgraded to a build of this level.
 fn at(level: u32, n: u64) -> Command {
@@ -54,6 +55,22 @@ async fn a_command_is_rejected_until_every_node_supports_it() {
     }
     catalog.propose("node", at(LEVEL, 3)).await.unwrap();
     catalog.propose_at(Feature::Version2, &newer).await.unwrap();
+}
+
+#[tokio::test]
+async fn advice_reaches_the_log_only_when_every_node_can_decode_it() {
+    let World { store, dir: _dir, .. } = World::new();
+    let store = Arc::new(store);
+    let catalog =
+        Catalog::new(Arc::clone(&store), Arc::new(LocalProposer::new(Arc::clone(&store))));
+    let message = "it failed".advise("; see `{}`", [Step::ListRuns]);
+    let raise = Command::RaiseAlert(Alert::new(tenant(), "k", "s", message.clone()));
+    for (level, advice) in [(PREVIOUS_LEVEL, Vec::new()), (LEVEL, message.advice.clone())] {
+        catalog.propose("node", at(level, 1)).await.unwrap();
+        catalog.propose_envelope(&Envelope::new("ana", raise.clone())).await.unwrap();
+        let (_, alert) = store.view().scan::<Alerts>(&tenant()).unwrap().pop().unwrap();
+        assert_eq!((&alert.message, alert.advice), (&message.text, advice));
+    }
 }
 
 #[test]
