@@ -80,10 +80,6 @@ pub(super) fn plan_badge(entry: &pb::PackPlanEntry) -> Markup {
     }
 }
 
-pub(super) fn short_hash(hash: &str) -> String {
-    hash.chars().take(12).collect()
-}
-
 /// Formats a count that may be unknown.
 pub(super) fn maybe(count: impl std::borrow::Borrow<Option<u64>>) -> String {
     let count: Option<u64> = *count.borrow();
