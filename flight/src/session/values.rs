@@ -55,7 +55,8 @@ pub(super) fn milliseconds(text: &str) -> Result<u64, SetOptionError> {
         return Ok(0);
     }
     text.trim().parse().or_else(|_| {
-        parse_duration(text).map_err(|_| wrong()).map(|us| (us / 1_000).unsigned_abs())
+        // Zero would turn the timeout off.
+        parse_duration(text).map_err(|_| wrong()).map(|us| us.unsigned_abs().div_ceil(1_000))
     })
 }
 
