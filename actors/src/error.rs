@@ -10,7 +10,7 @@ use lakewright_storage::StorageError;
 pub enum WorkError {
     /// Restarting from the catalog state may succeed.
     #[error("{0}")]
-    Restart(String),
+    Restart(Message),
     /// The source failed in a way that can end without user action.
     #[error("{0}")]
     Source(String),
@@ -29,6 +29,11 @@ pub enum WorkError {
 }
 
 impl WorkError {
+    /// Creates an error after which the work starts again.
+    pub fn restart(message: impl Into<Message>) -> Self {
+        Self::Restart(message.into())
+    }
+
     /// Creates an error that requires user action.
     pub fn broken(message: impl Into<Message>) -> Self {
         Self::Broken(message.into())
@@ -37,35 +42,32 @@ impl WorkError {
     /// Returns the error's text with its remedies.
     pub fn to_message(&self) -> Message {
         match self {
-            Self::Broken(message) => message.clone(),
+            Self::Broken(message) | Self::Restart(message) => message.clone(),
             other => other.to_string().into(),
         }
     }
 }
 
 /// Returns the message, which tenants see in runs and alerts. Only the log gets the causes.
-fn log_causes(error: Error) -> String {
+fn log_causes(error: Error) -> Message {
     if let Some(cause) = error.causes() {
         tracing::warn!(%error, cause, "background work failed");
     }
-    error.message
+    error.into()
 }
 
 impl From<StorageError> for WorkError {
     fn from(e: StorageError) -> Self {
-        let kind = if e.is_store_unavailable() { Self::Lake } else { Self::Restart };
-        kind(log_causes(Error::new(ErrorCode::Internal, e.to_string()).caused_by(&e)))
+        let message = log_causes(Error::new(ErrorCode::Internal, e.to_string()).caused_by(&e));
+        if e.is_store_unavailable() { Self::Lake(message.text) } else { Self::Restart(message) }
     }
 }
 
 impl From<Error> for WorkError {
     fn from(e: Error) -> Self {
         match e.code {
-            ErrorCode::Fenced => Self::Superseded(log_causes(e)),
-            ErrorCode::InvalidArgument | ErrorCode::PermissionDenied => {
-                let advice = e.advice.clone();
-                Self::Broken(Message { text: log_causes(e), advice })
-            }
+            ErrorCode::Fenced => Self::Superseded(log_causes(e).text),
+            ErrorCode::InvalidArgument | ErrorCode::PermissionDenied => Self::Broken(log_causes(e)),
             _ => Self::Restart(log_causes(e)),
         }
     }
@@ -86,11 +88,11 @@ impl From<ProposeError> for WorkError {
     fn from(e: ProposeError) -> Self {
         match e {
             ProposeError::NotDone(e) if e.code == ErrorCode::Unavailable => {
-                Self::CatalogUnavailable(log_causes(e))
+                Self::CatalogUnavailable(log_causes(e).text)
             }
             ProposeError::NotDone(e) => e.into(),
             // The command may have been applied, so restart from the catalog state.
-            ProposeError::Unknown(e) => Self::CatalogUnavailable(log_causes(e)),
+            ProposeError::Unknown(e) => Self::CatalogUnavailable(log_causes(e).text),
         }
     }
 }
@@ -99,7 +101,7 @@ impl From<SourceError> for WorkError {
     fn from(e: SourceError) -> Self {
         match e {
             SourceError::Retry { message, .. } => Self::Source(message),
-            SourceError::Persistent(message) => Self::Restart(message),
+            SourceError::Persistent(message) => Self::restart(message),
             SourceError::Fatal(message) => Self::Broken(message),
         }
     }

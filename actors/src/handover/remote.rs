@@ -64,7 +64,7 @@ pub trait RemoteHandover: Send + Sync + 'static {
         _to: NodeId,
         _sent: mpsc::Receiver<Message>,
     ) -> BoxFuture<'static, Result<Messages, WorkError>> {
-        Box::pin(async { Err(WorkError::Restart("this node has no peers".into())) })
+        Box::pin(async { Err(WorkError::restart("this node has no peers")) })
     }
 }
 

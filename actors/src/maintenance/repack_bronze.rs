@@ -67,7 +67,7 @@ async fn repack_files(services: &Services, plan: &RepackPlan) -> Result<u64, Wor
         (
             view.table(plan.table)?,
             shard.ok_or_else(|| {
-                WorkError::Restart(format!("shard {} is not in the catalog", plan.shard))
+                WorkError::restart(format!("shard {} is not in the catalog", plan.shard))
             })?,
         )
     };

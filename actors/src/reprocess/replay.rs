@@ -232,7 +232,7 @@ async fn replay_shard(
             let checked = tokio::task::spawn_blocking(move || pipeline.normalise_bronze(&batch));
             let output = checked
                 .await
-                .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
+                .map_err(|e| WorkError::restart(format!("record validation failed: {e}")))??;
             counts.add(&output.counts);
             for e in output.batches() {
                 entities.entry(e.table.clone()).or_default().add(&e.counts);
@@ -246,7 +246,7 @@ async fn replay_shard(
         let table = services.catalog.view().table_by_name(shard.tenant_id, Layer::Silver, &name)?;
         tables.push((
             table
-                .ok_or_else(|| WorkError::Restart(format!("table silver.{name} does not exist")))?
+                .ok_or_else(|| WorkError::restart(format!("table silver.{name} does not exist")))?
                 .id,
             counts,
         ));

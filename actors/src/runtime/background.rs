@@ -38,7 +38,7 @@ where
         let result = match AssertUnwindSafe(work).catch_unwind().await {
             Ok(result) => result,
             Err(panic) => {
-                Err(WorkError::Restart(format!("background task panicked: {}", panic_text(&panic))))
+                Err(WorkError::restart(format!("background task panicked: {}", panic_text(&panic))))
             }
         };
         // The actor may have stopped.

@@ -309,7 +309,7 @@ impl Services {
     ) -> Result<T, WorkError> {
         let catalog = self.catalog.clone();
         let read = tokio::task::spawn_blocking(move || read(&catalog)).await;
-        read.map_err(|e| WorkError::Restart(format!("reading the catalog failed: {e}")))?
+        read.map_err(|e| WorkError::restart(format!("reading the catalog failed: {e}")))?
     }
 
     /// Checks that the store still belongs to this cluster incarnation, and stops the node if not.

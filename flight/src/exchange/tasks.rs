@@ -19,7 +19,7 @@ use super::MAX_MESSAGE;
 use super::send::PeerChannels;
 
 fn failed(status: Status) -> WorkError {
-    WorkError::Restart(status.message().to_owned())
+    WorkError::restart(status.message())
 }
 
 fn to_flight(message: Message) -> FlightData {
@@ -37,7 +37,7 @@ pub(super) async fn call(
     to: NodeId,
     sent: mpsc::Receiver<Message>,
 ) -> Result<Messages, WorkError> {
-    let stranger = || WorkError::Restart("it is not a cluster member".into());
+    let stranger = || WorkError::restart("it is not a cluster member");
     let (channel, _) = channels.to(to).ok_or_else(stranger)?;
     let mut request = Request::new(ReceiverStream::new(sent).map(to_flight));
     channels.stamp(request.metadata_mut());

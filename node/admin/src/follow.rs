@@ -67,16 +67,18 @@ pub(super) async fn follow<P, M, R, F>(
 
 /// Converts a background job's error to an API error.
 pub(super) fn failure(what: &str, e: WorkError) -> Error {
+    let unfinished = |why: lakewright_proto::Message| {
+        Error::new(ErrorCode::Unavailable, why)
+            .within(|why| format!("the {what} did not finish: {why}"))
+    };
     match e {
         WorkError::Superseded(why) => {
             Error::new(ErrorCode::Cancelled, format!("the {what} was cancelled: {why}"))
         }
         WorkError::Broken(why) => Error::new(ErrorCode::InvalidArgument, why),
-        WorkError::Restart(why)
-        | WorkError::Source(why)
-        | WorkError::CatalogUnavailable(why)
-        | WorkError::Lake(why) => {
-            Error::new(ErrorCode::Unavailable, format!("the {what} did not finish: {why}"))
+        WorkError::Restart(why) => unfinished(why),
+        WorkError::Source(why) | WorkError::CatalogUnavailable(why) | WorkError::Lake(why) => {
+            unfinished(why.into())
         }
     }
 }

@@ -62,10 +62,10 @@ impl From<StorageError> for Failure {
 impl From<WorkError> for Failure {
     fn from(e: WorkError) -> Self {
         match e {
-            WorkError::Restart(why)
-            | WorkError::Source(why)
-            | WorkError::CatalogUnavailable(why)
-            | WorkError::Lake(why) => Self::Fatal(Error::new(ErrorCode::Unavailable, why)),
+            WorkError::Restart(why) => Self::Fatal(Error::new(ErrorCode::Unavailable, why)),
+            WorkError::Source(why) | WorkError::CatalogUnavailable(why) | WorkError::Lake(why) => {
+                Self::Fatal(Error::new(ErrorCode::Unavailable, why))
+            }
             WorkError::Broken(why) => Self::Refused(why.text),
             WorkError::Superseded(why) => Self::Refused(why),
         }

@@ -49,7 +49,7 @@ impl Message {
 
 /// Returns the error of a task, which a repetition may not have.
 pub(crate) fn failed(e: impl Display) -> WorkError {
-    WorkError::Restart(e.to_string())
+    WorkError::restart(e.to_string())
 }
 
 /// One end of a call.

@@ -100,7 +100,7 @@ impl<'a> Reader<'a> {
         self.start_more().await?;
         let Some(mut first) = self.ahead.pop_front() else { return Ok(None) };
         let Some(Ok(validated)) = first.task.join_next().await else {
-            return Err(WorkError::Restart("the task that reads Bronze failed".into()));
+            return Err(WorkError::restart("the task that reads Bronze failed"));
         };
         let mut validated = validated?;
         self.start_more().await?;

@@ -104,7 +104,7 @@ impl RejectedRecords {
         for (seq, offsets) in &self.commits[self.written..] {
             let commit = services.catalog.view().get::<BronzeCommits>(seq)?;
             let commit = commit.ok_or_else(|| {
-                WorkError::Restart(format!("Bronze commit {seq} is not in the catalog"))
+                WorkError::restart(format!("Bronze commit {seq} is not in the catalog"))
             })?;
             let mut rejections = Vec::new();
             revalidate_all(
@@ -225,19 +225,19 @@ fn rejection_rows(
         .column_by_name("is_valid")
         .and_then(|c| c.as_boolean_opt())
         .ok_or_else(|| lacks("is_valid"))?;
-    let wrong = not(valid).map_err(|e| WorkError::Restart(e.to_string()))?;
+    let wrong = not(valid).map_err(|e| WorkError::restart(e.to_string()))?;
     Ok((of_entity(&output.dead_letters, entity)?, filtered(&quality, &wrong)?))
 }
 
 fn lacks(column: &str) -> WorkError {
-    WorkError::Restart(format!("the validation output has no column {column}"))
+    WorkError::restart(format!("the validation output has no column {column}"))
 }
 
 fn filtered(
     batch: &RecordBatch,
     keep: &arrow_array::BooleanArray,
 ) -> Result<RecordBatch, WorkError> {
-    filter_record_batch(batch, keep).map_err(|e| WorkError::Restart(e.to_string()))
+    filter_record_batch(batch, keep).map_err(|e| WorkError::restart(e.to_string()))
 }
 
 fn of_entity(batch: &RecordBatch, entity: &str) -> Result<RecordBatch, WorkError> {
@@ -254,5 +254,5 @@ fn with_timestamp(batch: RecordBatch, column: &str, now: i64) -> Result<RecordBa
     let mut columns: Vec<ArrayRef> = batch.columns().to_vec();
     columns[place] =
         Arc::new(TimestampMicrosecondArray::from_value(now, batch.num_rows()).with_timezone("UTC"));
-    RecordBatch::try_new(batch.schema(), columns).map_err(|e| WorkError::Restart(e.to_string()))
+    RecordBatch::try_new(batch.schema(), columns).map_err(|e| WorkError::restart(e.to_string()))
 }

@@ -142,7 +142,7 @@ impl Built {
             }
             services.catalog.propose("node", Command::Rebuild(step)).await?;
         }
-        Err(WorkError::Restart("the stages of a rebuild do not end in a swap".into()))
+        Err(WorkError::restart("the stages of a rebuild do not end in a swap"))
     }
 }
 

@@ -178,7 +178,7 @@ async fn repair(services: &Arc<Services>, id: TableId) -> Result<(), WorkError> 
     // A store that damages whatever it receives must exhaust the budget.
     for (path, size) in objects(&made) {
         if let Some(fault) = check(&services.store, &path, Some(size)).await? {
-            return Err(WorkError::Restart(format!("the new file {path}: {fault}")));
+            return Err(WorkError::restart(format!("the new file {path}: {fault}")));
         }
     }
     let is_exact =
@@ -213,7 +213,7 @@ async fn repair(services: &Arc<Services>, id: TableId) -> Result<(), WorkError> 
     for step in commit.into_stages()? {
         let step = DamageCommand::Replace { step: Box::new(step), is_exact };
         propose(services, step).await.map_err(|e| match e.code {
-            ErrorCode::InvalidArgument => WorkError::Restart(e.message),
+            ErrorCode::InvalidArgument => WorkError::restart(e),
             _ => WorkError::Superseded(e.message),
         })?;
     }

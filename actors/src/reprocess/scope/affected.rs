@@ -135,7 +135,7 @@ impl<'a> Affected<'a> {
         else {
             return Ok(());
         };
-        let records = from_rows(&output.bronze).map_err(|e| WorkError::Restart(e.to_string()))?;
+        let records = from_rows(&output.bronze).map_err(|e| WorkError::restart(e.to_string()))?;
         let mut headers = HashMap::new();
         let mut has_field = |at: usize| {
             let format = records.format.value(at);

@@ -122,7 +122,7 @@ impl<'a> Search<'a> {
                 tasks.spawn(search_file(store, entry.file, entity, wanted.clone()));
             }
             let Some(done) = tasks.join_next().await else { break };
-            for address in done.map_err(|e| WorkError::Restart(e.to_string()))?? {
+            for address in done.map_err(|e| WorkError::restart(e.to_string()))?? {
                 if self.records.contains(address) {
                     found.insert(address);
                 }

@@ -39,7 +39,7 @@ impl Verification<'_> {
         let (run, started) = (self.complete(id).await?, Instant::now());
         while self.is_rebuilding()? {
             if started.elapsed() > REBUILD_WAIT {
-                return Err(WorkError::Restart("its table is still being rebuilt".into()));
+                return Err(WorkError::restart("its table is still being rebuilt"));
             }
             tokio::time::sleep(POLL * 4).await;
         }
@@ -61,7 +61,7 @@ impl Verification<'_> {
             let (state, waits, run) = {
                 let view = self.services.catalog.view();
                 let run = view.run(self.record.tenant_id, id)?;
-                let run = run.ok_or_else(|| WorkError::Restart(format!("run {id} was deleted")))?;
+                let run = run.ok_or_else(|| WorkError::restart(format!("run {id} was deleted")))?;
                 (
                     view.get::<StreamStates>(&self.key())?.unwrap_or_default(),
                     view.wait_reason(&run)?,

@@ -63,7 +63,7 @@ pub(super) struct Digests {
 }
 
 fn failed(e: impl Display) -> WorkError {
-    WorkError::Restart(format!("cannot compute the checksums of its rows: {e}"))
+    WorkError::restart(format!("cannot compute the checksums of its rows: {e}"))
 }
 
 impl Digests {

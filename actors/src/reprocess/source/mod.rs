@@ -144,7 +144,7 @@ impl Verification<'_> {
             let table =
                 view.table_by_name(self.record.tenant_id, Layer::Silver, digests.table())?;
             let Some(table) = table.filter(|table| table.pack.as_deref() == Some(pack)) else {
-                return Err(WorkError::Restart("its pack changed meanwhile; try again".into()));
+                return Err(WorkError::restart("its pack changed meanwhile; try again"));
             };
             files.push(view.table_snapshot(&table, None)?);
         }
@@ -186,7 +186,7 @@ impl Verification<'_> {
                     progressed = Instant::now();
                 }
                 Fetch::Wait(_, why) if progressed.elapsed() > MAX_WAIT => {
-                    return Err(WorkError::Restart(why));
+                    return Err(WorkError::restart(why));
                 }
                 Fetch::Wait(delay, _) => tokio::time::sleep(delay).await,
                 Fetch::Progress(..) | Fetch::Again | Fetch::Files(_) => {}
@@ -218,7 +218,7 @@ impl Verification<'_> {
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, WorkError> + Send + 'static,
 ) -> Result<T, WorkError> {
-    tokio::task::spawn_blocking(work).await.map_err(|e| WorkError::Restart(e.to_string()))?
+    tokio::task::spawn_blocking(work).await.map_err(|e| WorkError::restart(e.to_string()))?
 }
 
 /// Changes a value on the blocking pool.

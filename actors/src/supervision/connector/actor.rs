@@ -323,7 +323,7 @@ impl ConnectorState {
         }
         let source = match self.source_of(&run) {
             Ok(source) => source,
-            Err(e) => return self.apply_restart_policy(myself, key, &e.to_string().into(), false),
+            Err(e) => return self.apply_restart_policy(myself, key, &e.to_message(), false),
         };
         let args = ShardArgs {
             services: Arc::clone(&self.services),
@@ -377,7 +377,7 @@ pub(crate) async fn mark_broken(
     services: Arc<Services>,
     record: Record,
     runs: Vec<RunId>,
-    reason: String,
+    reason: Message,
 ) {
     while let Err(e) = try_mark_broken(&services.catalog, &record, &runs, &reason).await {
         tracing::warn!(connector = record.name, error = %e, "failed to mark the connector as broken");
@@ -392,13 +392,13 @@ pub(super) async fn try_mark_broken(
     catalog: &Catalog,
     record: &Record,
     runs: &[RunId],
-    reason: &str,
+    reason: &Message,
 ) -> Result<(), WorkError> {
     let tenant = record.tenant_id;
     for id in runs {
         let is_open = catalog.view().get::<Runs>(&(tenant, *id))?.is_some_and(|r| !r.is_over());
         if is_open {
-            let error = Some(reason.into());
+            let error = Some(reason.clone());
             let finish = Command::FinishRun {
                 tenant,
                 run: *id,

@@ -143,7 +143,7 @@ async fn broken_connector_fails_its_runs_and_alerts_once() {
     let record = || w.catalog.view().get::<Connectors>(&(tenant(), id)).unwrap().unwrap();
     // Repeat the call, as after a lost response.
     for _ in 0..2 {
-        try_mark_broken(&w.catalog, &record(), &[run], "its secret cannot be opened")
+        try_mark_broken(&w.catalog, &record(), &[run], &"its secret cannot be opened".into())
             .await
             .unwrap();
     }

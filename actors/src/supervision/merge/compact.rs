@@ -109,7 +109,7 @@ pub async fn compact_now(
     let _held = services.rebuilds.hold(table).await;
     let claim = Command::ClaimBucket { table, bucket, node: services.node };
     let Reply::Epoch(epoch) = services.catalog.propose("node", claim).await? else {
-        return Err(WorkError::Restart("unexpected catalog response to a bucket claim".into()));
+        return Err(WorkError::restart("unexpected catalog response to a bucket claim"));
     };
     compact_if_due(services, table, bucket, epoch).await
 }

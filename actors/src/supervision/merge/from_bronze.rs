@@ -140,7 +140,7 @@ impl Revalidation {
             let Some(Step::Running(task)) = self.steps.pop_front() else { return Ok(None) };
             let outputs = task
                 .await
-                .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
+                .map_err(|e| WorkError::restart(format!("record validation failed: {e}")))??;
             let Some(large) = outputs.iter().find(|output| !output.portions.is_empty()) else {
                 return Ok(Some(outputs));
             };
@@ -290,7 +290,7 @@ fn shard_of(
     commit: &BronzeCommit,
 ) -> Result<Shard, WorkError> {
     view.get::<Shards>(&commit.shard)?
-        .ok_or_else(|| WorkError::Restart(format!("shard {} is not in the catalog", commit.shard)))
+        .ok_or_else(|| WorkError::restart(format!("shard {} is not in the catalog", commit.shard)))
 }
 
 fn run_of(
@@ -299,7 +299,7 @@ fn run_of(
     commit: &BronzeCommit,
 ) -> Result<Run, WorkError> {
     view.run(tenant, commit.run)?
-        .ok_or_else(|| WorkError::Restart(format!("run {} is not in the catalog", commit.run)))
+        .ok_or_else(|| WorkError::restart(format!("run {} is not in the catalog", commit.run)))
 }
 
 /// Groups ascending offsets into (first, count) ranges.

@@ -43,7 +43,7 @@ pub(super) async fn merge_bucket(
     let held = services.rebuilds.hold(table).await;
     let claim = Command::ClaimBucket { table, bucket, node: services.node };
     let Reply::Epoch(epoch) = services.catalog.propose("node", claim).await? else {
-        return Err(WorkError::Restart("unexpected catalog response to a bucket claim".into()));
+        return Err(WorkError::restart("unexpected catalog response to a bucket claim"));
     };
     drop(held);
     let tenant = services.catalog.view().table(table)?.tenant_id;

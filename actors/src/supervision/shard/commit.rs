@@ -90,9 +90,7 @@ impl PendingCommit {
         let reply = Box::pin(siblings::propose(&services, &self.shard, command)).await?;
         crash::point("bronze.commit.after");
         let Reply::Bronze(seq) = reply else {
-            return Err(WorkError::Restart(
-                "unexpected catalog response to a Bronze commit".into(),
-            ));
+            return Err(WorkError::restart("unexpected catalog response to a Bronze commit"));
         };
         services.outages.record_success(self.shard.tenant_id);
         services.loads.add(UnitId::Shard(self.shard.id), self.bytes);

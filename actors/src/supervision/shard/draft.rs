@@ -126,7 +126,7 @@ impl Draft {
         let find = |name: &str| services.catalog.view().table_by_name(tenant, Layer::Silver, name);
         for batch in output.entities {
             let table = find(&batch.table)?.ok_or_else(|| {
-                WorkError::Restart(format!("table silver.{} does not exist", batch.table))
+                WorkError::restart(format!("table silver.{} does not exist", batch.table))
             })?;
             self.add_rows(table.id, batch, false);
         }

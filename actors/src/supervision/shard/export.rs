@@ -83,7 +83,7 @@ pub(super) async fn wait_until_merged(
     offset: u64,
 ) -> Result<(), WorkError> {
     let (catalog, mut changed) = (&services.catalog, services.catalog.store().subscribe());
-    let ended = |_| WorkError::Restart("the catalog has stopped".into());
+    let ended = |_| WorkError::restart("the catalog has stopped");
     let is_committed = || -> Result<bool, WorkError> {
         Ok(catalog.view().get::<Shards>(&shard.id)?.is_none_or(|now| now.next_offset >= offset))
     };

@@ -109,7 +109,7 @@ pub(super) async fn commit_loop(
 }
 
 fn validation_failed(e: tokio::task::JoinError) -> WorkError {
-    WorkError::Restart(format!("record validation failed: {e}"))
+    WorkError::restart(format!("record validation failed: {e}"))
 }
 
 /// The checks that depend on a shard's earlier records.
@@ -318,7 +318,7 @@ impl CommitBuffer {
     async fn start_commit(&mut self, files: Files) -> Result<(), WorkError> {
         self.await_commit().await?;
         let Some(position) = self.position.take() else {
-            return Err(WorkError::Restart("buffered records have no source position".into()));
+            return Err(WorkError::restart("buffered records have no source position"));
         };
         let buffered = std::mem::take(&mut self.buffered);
         let pending = PendingCommit {
@@ -347,7 +347,7 @@ impl CommitBuffer {
     async fn await_commit(&mut self) -> Result<(), WorkError> {
         match self.in_flight.take() {
             Some(commit) => {
-                commit.await.map_err(|e| WorkError::Restart(format!("a commit failed: {e}")))?
+                commit.await.map_err(|e| WorkError::restart(format!("a commit failed: {e}")))?
             }
             None => Ok(()),
         }

@@ -31,7 +31,7 @@ pub type Packed = Vec<(usize, Arc<Pages>)>;
 /// Returns the precompressed Bronze payload column, if any.
 pub fn packed_payload(pages: Option<Arc<Pages>>) -> Result<Packed, WorkError> {
     let place =
-        schemas::bronze().index_of("payload").map_err(|e| WorkError::Restart(e.to_string()))?;
+        schemas::bronze().index_of("payload").map_err(|e| WorkError::restart(e.to_string()))?;
     Ok(pages.into_iter().map(|pages| (place, pages)).collect())
 }
 

@@ -64,7 +64,7 @@ pub(super) async fn read_shard(
         .propose("node", Command::ClaimShard { shard: id, node: services.node })
         .await?;
     let Reply::Epoch(epoch) = reply else {
-        return Err(WorkError::Restart("unexpected catalog response to a shard claim".into()));
+        return Err(WorkError::restart("unexpected catalog response to a shard claim"));
     };
     let shard = shard_record(&services, id)?;
     if shard.status == ShardStatus::Ended {
@@ -81,7 +81,8 @@ pub(super) async fn read_shard(
             {
                 return Err(WorkError::Source(why.to_string()));
             }
-            Err(WorkError::Restart(why) | WorkError::Source(why)) => waits.report_reason(why).await,
+            Err(WorkError::Restart(why)) => waits.report_advised(why).await,
+            Err(WorkError::Source(why)) => waits.report_reason(why).await,
             Err(e @ WorkError::Lake(_)) => {
                 waits.report_reason(&format!("{e}; the run will resume automatically")).await
             }
@@ -189,11 +190,11 @@ async fn read_with_pack(
             }
             mismatch.map_or(read.map(Ok), |mismatch| Ok(Err(mismatch)))
         }
-        Err(e) if e.is_panic() => Err(WorkError::Restart(format!(
+        Err(e) if e.is_panic() => Err(WorkError::restart(format!(
             "the commit task panicked: {}",
             crate::runtime::background::panic_text(&e.into_panic())
         ))),
-        Err(e) => Err(WorkError::Restart(e.to_string())),
+        Err(e) => Err(WorkError::restart(e.to_string())),
     }
 }
 
@@ -203,7 +204,7 @@ pub(super) fn weight(batch: &RawBatch) -> usize {
 }
 
 fn committing_ended() -> WorkError {
-    WorkError::Restart("the commit task has stopped".into())
+    WorkError::restart("the commit task has stopped")
 }
 
 fn shard_record(services: &Services, id: ShardId) -> Result<Shard, WorkError> {

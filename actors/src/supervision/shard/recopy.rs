@@ -44,7 +44,7 @@ pub(super) async fn select(
         }
         keep(batch, &BooleanArray::from(wanted))
     };
-    tokio::task::spawn_blocking(work).await.map_err(|e| WorkError::Restart(e.to_string()))?
+    tokio::task::spawn_blocking(work).await.map_err(|e| WorkError::restart(e.to_string()))?
 }
 
 /// Returns the records of a batch that are not from foreign files, if it has such files.
@@ -64,7 +64,7 @@ pub(super) fn without_foreign(batch: &RawBatch) -> Result<Option<RawBatch>, Work
 fn keep(mut batch: RawBatch, wanted: &BooleanArray) -> Result<RawBatch, WorkError> {
     fn rows<A: Array + Clone + 'static>(all: A, wanted: &BooleanArray) -> Result<A, WorkError> {
         let kept = filter(&all, wanted).ok().and_then(|kept| kept.as_any().downcast_ref().cloned());
-        kept.ok_or_else(|| WorkError::Restart("the columns of a batch differ in length".into()))
+        kept.ok_or_else(|| WorkError::restart("the columns of a batch differ in length"))
     }
     batch.oversize.iter_mut().for_each(|record| record.before_row = 0);
     if let Some(operations) = &mut batch.operation {
@@ -72,7 +72,7 @@ fn keep(mut batch: RawBatch, wanted: &BooleanArray) -> Result<RawBatch, WorkErro
         operations.retain(|_| wanted.next() == Some(true));
     }
     Ok(RawBatch {
-        payload: batch.payload.filter(wanted).map_err(|e| WorkError::Restart(e.to_string()))?,
+        payload: batch.payload.filter(wanted).map_err(|e| WorkError::restart(e.to_string()))?,
         location: batch.location.map(|all| rows(all, wanted)).transpose()?,
         key: batch.key.map(|all| rows(all, wanted)).transpose()?,
         version: batch.version.map(|all| rows(all, wanted)).transpose()?,

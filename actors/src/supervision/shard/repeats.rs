@@ -111,7 +111,7 @@ async fn on_disk<T: Send + 'static>(
     work: impl FnOnce() -> std::io::Result<T> + Send + 'static,
 ) -> Result<T, WorkError> {
     let done = tokio::task::spawn_blocking(work).await.unwrap_or_else(|e| Err(e.into()));
-    done.map_err(|e| WorkError::Restart(format!("cannot check for repeated keys: {e}")))
+    done.map_err(|e| WorkError::restart(format!("cannot check for repeated keys: {e}")))
 }
 
 fn key_names(entity: &Entity) -> String {

@@ -232,7 +232,7 @@ impl SchemaGuard {
                 let fetched = checked.fetched;
                 let again = tokio::task::spawn_blocking(move || by.check(fetched)).await;
                 checked = again
-                    .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
+                    .map_err(|e| WorkError::restart(format!("record validation failed: {e}")))??;
             }
             if checked.misses_forecast {
                 return Ok(Err(Mismatch { by, needs: Needs::Examination }));
@@ -267,7 +267,7 @@ impl SchemaGuard {
                 };
                 let changes = listed(&review.changes);
                 if versions == MAX_VERSIONS {
-                    return Err(WorkError::Restart(format!(
+                    return Err(WorkError::restart(format!(
                         "the pack needs more changes: {changes}"
                     )));
                 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{Connectors, OpenRuns};
 use lakewright_catalog::records::{Connector as Record, ConnectorStatus};
-use lakewright_proto::{ConnectorId, ErrorCode, TableId, TenantId};
+use lakewright_proto::{ConnectorId, ErrorCode, Message, TableId, TenantId};
 use ractor::{Actor, ActorProcessingErr, ActorRef, SupervisionEvent};
 
 use super::message::{TenantDesired, TenantMsg};
@@ -114,7 +114,10 @@ impl Actor for TenantActor {
                 let is_permanent =
                     matches!(error.downcast_ref::<WorkError>(), Some(WorkError::Broken(_)));
                 if let Some(id) = state.connectors.key_of(&actor) {
-                    state.connector_failed(&myself, id, &error.to_string(), is_permanent);
+                    let reason = error
+                        .downcast_ref()
+                        .map_or_else(|| error.to_string().into(), WorkError::to_message);
+                    state.connector_failed(&myself, id, &reason, is_permanent);
                 } else if let Some(table) = state.merges.key_of(&actor) {
                     match error.downcast_ref() {
                         Some(WorkError::CatalogUnavailable(why)) => {
@@ -209,14 +212,14 @@ impl TenantState {
             Err(e) if e.code == ErrorCode::PermissionDenied && self.has_others() => {
                 return self.refuse(myself, &record, &desired, &e.message, true);
             }
-            Err(e) => return self.connector_failed(myself, id, &e.message, false),
+            Err(e) => return self.connector_failed(myself, id, &e.to_message(), false),
         };
         self.services.refusals.forget(id);
         self.versions.insert(id, record.version);
         let args = ConnectorArgs { services: Arc::clone(&self.services), record, source, desired };
         match ConnectorActor::spawn_linked(None, ConnectorActor, args, myself.get_cell()).await {
             Ok((actor, _)) => self.connectors.record_start(id, actor),
-            Err(e) => self.connector_failed(myself, id, &e.to_string(), false),
+            Err(e) => self.connector_failed(myself, id, &e.to_string().into(), false),
         }
     }
 
@@ -277,7 +280,7 @@ impl TenantState {
         &mut self,
         myself: &ActorRef<TenantMsg>,
         id: ConnectorId,
-        reason: &str,
+        reason: &Message,
         is_permanent: bool,
     ) {
         match self.connectors.record_failure(
@@ -310,7 +313,7 @@ impl TenantState {
                         Arc::clone(&self.services),
                         record,
                         runs,
-                        reason.to_owned(),
+                        reason.clone(),
                     ));
                 }
             }

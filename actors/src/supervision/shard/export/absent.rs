@@ -150,7 +150,7 @@ impl Absent {
             }
         };
         if !self.keys.read(&mut visit).await? {
-            return Err(WorkError::Restart("a table's keys changed between two scans".into()));
+            return Err(WorkError::restart("a table's keys changed between two scans"));
         }
         self.missing -= found.len();
         Ok(found)
@@ -158,7 +158,7 @@ impl Absent {
 }
 
 fn spill_error(e: &io::Error) -> WorkError {
-    WorkError::Restart(format!(
+    WorkError::restart(format!(
         "cannot sort the keys of a snapshot ({e}); free disk space in the node's data directory"
     ))
 }
@@ -167,5 +167,5 @@ async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> io::Result<T> + Send + 'static,
 ) -> Result<T, WorkError> {
     let done = tokio::task::spawn_blocking(work).await;
-    done.map_err(|e| WorkError::Restart(e.to_string()))?.map_err(|e| spill_error(&e))
+    done.map_err(|e| WorkError::restart(e.to_string()))?.map_err(|e| spill_error(&e))
 }

@@ -175,7 +175,7 @@ impl ReadLoop {
         });
         let output = output
             .await
-            .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
+            .map_err(|e| WorkError::restart(format!("record validation failed: {e}")))??;
         Ok(output)
     }
 }

@@ -63,7 +63,7 @@ fn coverage(
 ) -> Result<BTreeMap<String, Coverage>, WorkError> {
     let mut files = BTreeMap::<String, Coverage>::new();
     let Some(own) = output.entities.iter().find(|own| own.table == table) else { return Ok(files) };
-    let records = from_rows(&output.bronze).map_err(|e| WorkError::Restart(e.to_string()))?;
+    let records = from_rows(&output.bronze).map_err(|e| WorkError::restart(e.to_string()))?;
     let locations = output.bronze["_location"].as_string::<i32>();
     let arrived: BTreeSet<&str> = batch.arrivals.iter().map(|own| own.file.name.as_str()).collect();
     let offsets = own.rows["_address_offset"].as_primitive::<Int64Type>().values();
