@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::{Days, NaiveDate};
 use lakewright_api::admin as pb;
 use lakewright_metrics::Grain;
-use lakewright_metrics::question::{Bound, Measure, Period};
+use lakewright_metrics::question::{Bound, Measure, Period, Question};
 use lakewright_proto::Error;
 
 use crate::look::{DASH, Look};
@@ -83,6 +83,23 @@ impl ClosedMonths {
     pub(crate) fn may_replace(&self, ask: &Bound) -> bool {
         let by = &ask.question.by;
         !self.0.is_empty() && by.len() <= 1 && by.iter().all(|name| Grain::by_name(name).is_some())
+    }
+
+    /// Returns what to show for the current total of a question's first metric in a period, and the
+    /// notices about it.
+    pub fn total(
+        &self,
+        ask: &Bound,
+        period: &str,
+        current: Option<String>,
+    ) -> Result<(Option<String>, Vec<String>), Error> {
+        let total = ask.with(|mut question| {
+            question.metrics.truncate(1);
+            Question { by: Vec::new(), comparison: None, ..question }.during(period)
+        })?;
+        let mut rows = [vec![current]];
+        let notices = self.replace(&total, &mut rows).notices;
+        Ok((rows[0][0].take(), notices))
     }
 
     /// Like [`Self::replace`], for rows with their types.

@@ -41,6 +41,8 @@ pub struct Comparison {
     pub metric: String,
     /// The conditions that select both periods.
     pub periods: [String; 2],
+    /// Their names.
+    pub period_names: [String; 2],
     /// The dimensions of a group.
     pub by: Vec<String>,
     /// The metric in both periods.
@@ -59,6 +61,20 @@ pub struct Comparison {
     pub notices: Vec<String>,
     /// The dimensions of a group that the user reads as null.
     pub masked: Vec<String>,
+}
+
+impl Comparison {
+    /// Replaces the total of the base period (0) or of the other (1). The groups keep their values,
+    /// so the difference is unattributed.
+    pub fn replace_total(&mut self, side: usize, total: Option<String>) -> Result<(), Error> {
+        let current = std::mem::replace(&mut self.values[side], total.clone());
+        let totals = numbers(&[current, total])?;
+        let difference = &totals[1] - &totals[0];
+        let shift = if side == 0 { -difference } else { difference };
+        self.change = sum(&self.change, &shift);
+        self.unattributed = sum(&self.unattributed, &shift);
+        Ok(())
+    }
 }
 
 /// Compares a metric between two periods. Memory grows with the limit, not with the groups.
@@ -193,6 +209,7 @@ fn describe(definitions: &Definitions, ask: &Question, now: i64) -> Result<Compa
     Ok(Comparison {
         metric: format!("{}.{}", model.name, metric.name),
         periods: [from, to].map(Period::condition),
+        period_names: [from, to].map(Period::name),
         notices: open.map(|p| format!("the period {} has not ended", p.condition())).collect(),
         by,
         ..Comparison::default()

@@ -2,6 +2,7 @@
 //!
 //! A *subject* is the set of blocks to answer: a report, or the headlines of a page.
 
+mod comparison;
 mod reader;
 
 use std::sync::Arc;
@@ -25,6 +26,7 @@ use lakewright_server::auth::{Action, Authenticator, Principal};
 use tokio::sync::mpsc;
 use tonic::{Request, Status};
 
+pub(crate) use self::comparison::Compared;
 use self::reader::Access;
 pub use self::reader::sql_user;
 use crate::access::{Caller, not_found};

@@ -7,18 +7,18 @@ use askama::Template;
 use chrono::NaiveDate;
 use lakewright_api::admin as pb;
 use lakewright_metrics::Grain;
-use lakewright_metrics::question::{self, Bound, Period, Question, Sort};
+use lakewright_metrics::question::{self, Bound, Period, Question};
 use lakewright_proto::Action;
 use serde_json::Value;
 
-use super::ask::{bind, compare_question, of_page};
+use super::ask::{bind, compare_question, of_page, request};
 use super::chart::bars::{Bar, Bars, Style};
 use super::chart::{compact, in_unit};
 use super::customer::movers::Stories;
 use super::look::Look;
 use super::page;
 use super::result::passport::{HIDDEN, Passport};
-use super::result::{select, with_remedies};
+use super::result::with_remedies;
 use crate::web::{Context, Error, Markup, Response, Result, fmt};
 
 /// The grains whose periods are offered.
@@ -165,16 +165,9 @@ async fn periods(
         return Err(Error::invalid("this metric has no months, quarters or years to compare"));
     };
     body.grain = grain.name().replace('_', " ");
-    let mut history =
+    let history =
         ask.with(|question| Question { by: vec![grain.name().to_owned()], ..question })?;
-    history.question.conditions.push(format!(
-        "{} <= '{}'",
-        grain.name(),
-        ask.outline.calendar.today()
-    ));
-    let sql =
-        history.select(&[ask.metrics[0].name.clone(), ask.metrics[0].missing()], Sort::Newest)?;
-    let result = select(cx, &sql, OFFERED).await?;
+    let result = Box::pin(request(cx, &history)).await?.result;
     body.passport = result.passport;
     let values = result.rows.iter().filter_map(|row| {
         Some((
@@ -182,7 +175,8 @@ async fn periods(
             row[1].as_deref().and_then(|text| text.parse().ok()),
         ))
     });
-    let values: BTreeMap<NaiveDate, Option<f64>> = values.collect();
+    let mut values: BTreeMap<NaiveDate, Option<f64>> = values.collect();
+    values.retain(|first_day, _| *first_day <= calendar.today());
     // A period without rows is absent from the result.
     let empty = (ask.metrics[0].aggregate == "sum").then_some(0.0);
     let newest = values.keys().next_back().map(|day| Period::around(grain, *day, calendar));

@@ -1,14 +1,14 @@
 //! The RPC that compares a metric between two periods.
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::records::Privilege;
-use lakewright_marts::compare::{Contributor, compare};
+use lakewright_marts::compare::Contributor;
 use lakewright_metrics::question::{Comparison, Question};
 use lakewright_proto::{Error, invalid};
 use lakewright_server::auth::Action;
 use serde_json::Value;
 use tonic::Request;
 
+use crate::answers::{Answers, Compared};
 use crate::service::AdminService;
 
 const DEFAULT_CONTRIBUTORS: u32 = 10;
@@ -31,30 +31,30 @@ impl AdminService {
             comparison: Some(Comparison { from: r.from_period, to: r.to_period }),
             ..Question::of([r.metric])
         };
-        let session = self.session_of(&caller, None)?;
-        session.require_for_metric(Privilege::Compare, ask.first_metric()?)?;
-        let work = Box::pin(async move { Box::pin(compare(&session, &ask, limit)).await });
-        let found = self.services().work.clone().of_tenant(tenant, work).await?;
-        let [from_condition, to_condition] = found.periods;
-        let [before, after] = found.values.map(Option::unwrap_or_default);
+        let answers = Answers::unlogged(self, &caller, self.session_of(&caller, None)?)?;
+        let work = Box::pin(async move { answers.compare(&ask, limit).await });
+        let Compared { comparison, closing_notices } =
+            self.services().work.clone().of_tenant(tenant, work).await?;
+        let [from_condition, to_condition] = comparison.periods;
+        let [before, after] = comparison.values.map(Option::unwrap_or_default);
         Ok(pb::MetricComparison {
-            metric: found.metric,
+            metric: comparison.metric,
             from_condition,
             to_condition,
             before,
             after,
-            change: found.change.to_plain_string(),
-            contributors: found
+            change: comparison.change.to_plain_string(),
+            contributors: comparison
                 .contributors
                 .into_iter()
-                .map(|c| contributor(&found.by, c))
+                .map(|c| contributor(&comparison.by, c))
                 .collect(),
-            by: found.by,
-            other_groups: found.other_groups,
-            other: found.other.to_plain_string(),
-            unattributed: found.unattributed.to_plain_string(),
-            notices: found.notices,
-            masked: found.masked,
+            by: comparison.by,
+            other_groups: comparison.other_groups,
+            other: comparison.other.to_plain_string(),
+            unattributed: comparison.unattributed.to_plain_string(),
+            notices: [comparison.notices, closing_notices].concat(),
+            masked: comparison.masked,
         })
     }
 }

@@ -181,7 +181,7 @@ impl WatchJob {
                 Due { message, state: WatchState { crossed: hash, ..state } }
             }
             None if needs_digest => {
-                let message = reading.digest(&session, watch).await?;
+                let message = reading.digest(&answers, watch).await?;
                 Due { message, state: WatchState { week, ..state } }
             }
             None => return Ok(None),

@@ -5,15 +5,14 @@
 
 use std::collections::BTreeSet;
 
-use lakewright_catalog::records::{Privilege, Watch};
-use lakewright_marts::compare::compare;
+use lakewright_catalog::records::Watch;
 use lakewright_marts::why::BigDecimal;
 use lakewright_metrics::Grain;
 use lakewright_proto::{Error, ErrorCode, boxed};
-use lakewright_query::QuerySession;
 use sha2::{Digest as _, Sha256};
 
 use super::figures::{Figure, Figures, group_name, latest};
+use crate::answers::{Answers, Compared};
 
 /// The groups that a message lists.
 const LISTED: usize = 5;
@@ -46,7 +45,7 @@ fn if_comparable(movers: Result<Vec<String>, Error>) -> Result<Option<Vec<String
 /// Returns the digest of a report from the title and the figure of each block.
 #[boxed]
 pub(super) async fn report_digest(
-    session: &QuerySession,
+    answers: &Answers,
     title: &str,
     blocks: &[(String, Option<Figures>)],
     watch: &Watch,
@@ -61,7 +60,7 @@ pub(super) async fn report_digest(
         };
         lines.extend(figures.lines());
         notes.extend(figures.notes.iter().cloned());
-        match if_comparable(figures.movers(session, watch).await)? {
+        match if_comparable(figures.movers(answers, watch).await)? {
             Some(movers) => lines.extend(movers.iter().map(|line| format!("  {line}"))),
             None => notes.extend([format!("{title}: Its change and movers are not available")]),
         }
@@ -125,18 +124,18 @@ impl Figures {
 
     /// Returns the figures, and the largest movers if the owner can compare the metric's periods.
     #[boxed]
-    pub async fn digest(&self, session: &QuerySession, watch: &Watch) -> Result<String, Error> {
+    pub async fn digest(&self, answers: &Answers, watch: &Watch) -> Result<String, Error> {
         let mut lines = self.lines();
         lines.extend(self.list.is_empty().then(|| "There are no rows.".to_owned()));
         let unavailable =
             || vec!["The largest movers are not available for this question.".to_owned()];
-        lines.extend(if_comparable(self.movers(session, watch).await)?.unwrap_or_else(unavailable));
+        lines.extend(if_comparable(self.movers(answers, watch).await)?.unwrap_or_else(unavailable));
         Ok(self.message(lines))
     }
 
     /// Returns the change of the figure, and then the groups that contributed most.
     #[boxed]
-    async fn movers(&self, session: &QuerySession, watch: &Watch) -> Result<Vec<String>, Error> {
+    async fn movers(&self, answers: &Answers, watch: &Watch) -> Result<Vec<String>, Error> {
         let Some(ask) = &self.ask else { return Ok(Vec::new()) };
         let Some(finest) = ask.grain() else { return Ok(Vec::new()) };
         let calendar = &ask.outline.calendar;
@@ -149,8 +148,8 @@ impl Figures {
                     latest(finest.max(Grain::Week), calendar, today, watch.is_current).name();
             }
         }
-        session.require_for_metric(Privilege::Compare, question.first_metric()?)?;
-        let moved = compare(session, &question, LISTED).await?;
+        let Compared { comparison: moved, closing_notices } =
+            answers.compare(&question, LISTED).await?;
         question.by.clone_from(&moved.by);
         let [before, after] = moved.values.each_ref().map(|value| self.show(value.as_deref()));
         let words = ask.with(|_| question)?.words();
@@ -163,6 +162,12 @@ impl Figures {
         if moved.other_groups > 0 {
             lines.push(format!("Other ({}): {}", moved.other_groups, self.change(&moved.other)));
         }
+        if moved.unattributed != BigDecimal::default() {
+            lines.push(format!("Unattributed: {}", self.change(&moved.unattributed)));
+        }
+        // Those about the figure's own period follow anyway.
+        let is_new = |notice: &&String| !self.notes.iter().any(|note| note.ends_with(*notice));
+        lines.extend(closing_notices.iter().filter(is_new).map(|text| format!("Note: {text}")));
         Ok(lines)
     }
 }

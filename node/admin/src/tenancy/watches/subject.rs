@@ -88,10 +88,10 @@ impl Reading {
 
     /// Returns the weekly message.
     #[boxed]
-    pub async fn digest(&self, session: &QuerySession, watch: &Watch) -> Result<String, Error> {
+    pub async fn digest(&self, answers: &Answers, watch: &Watch) -> Result<String, Error> {
         match self {
-            Self::One(figures) => figures.digest(session, watch).await,
-            Self::Report(title, blocks) => report_digest(session, title, blocks, watch).await,
+            Self::One(figures) => figures.digest(answers, watch).await,
+            Self::Report(title, blocks) => report_digest(answers, title, blocks, watch).await,
         }
     }
 
