@@ -112,7 +112,7 @@ async fn values(cx: &Context, ask: &Bound) -> Result<Values> {
         }
     }
     let (table, pivot_href) = if fits && cx.param("layout") != "list" {
-        (Box::pin(Pivot::of(cx, ask, &result)).await?.render()?, String::new())
+        (Box::pin(Pivot::of(cx, ask, &mut result)).await?.render()?, String::new())
     } else {
         result.shorten();
         (list(ask, &result)?.render()?, if fits { ask.question.address() } else { String::new() })

@@ -5,10 +5,11 @@ use std::collections::{HashMap, HashSet};
 use askama::Template;
 use lakewright_metrics::question::{Bound, Question};
 
+use crate::analysis::ask::{Answered, request};
 use crate::analysis::chart::rank::MAX_SERIES;
 use crate::analysis::clip;
 use crate::analysis::look::Look;
-use crate::analysis::result::{ResultSet, select};
+use crate::analysis::result::ResultSet;
 use crate::web::{Context, Result};
 
 const MAX_ROWS: usize = 100;
@@ -42,10 +43,22 @@ pub(super) struct Pivot {
     is_partial: bool,
 }
 
-/// Computes the metric by fewer dimensions, because its cells may not add up.
-async fn margin(cx: &Context, ask: &Bound, by: &[String], limit: usize) -> Result<ResultSet> {
+/// Asks for the metric by fewer dimensions, because its cells may not add up. The notices about
+/// closed totals are added to `notices`.
+async fn margin(
+    cx: &Context,
+    ask: &Bound,
+    by: &[String],
+    notices: &mut Vec<String>,
+) -> Result<ResultSet> {
     let coarser = ask.with(|question| Question { by: by.to_vec(), ..question })?;
-    select(cx, &coarser.statement()?, limit).await
+    let Answered { result, notes } = Box::pin(request(cx, &coarser)).await?;
+    for notice in notes.notices {
+        if notes.has_closed_totals && !notices.contains(&notice) {
+            notices.push(notice);
+        }
+    }
+    Ok(result)
 }
 
 impl Pivot {
@@ -65,12 +78,14 @@ impl Pivot {
         answer.schema.field(1).data_type().is_numeric() && steps.len() > MAX_SERIES
     }
 
-    /// Lays out an answer that [fits](Self::fits).
-    pub async fn of(cx: &Context, ask: &Bound, answer: &ResultSet) -> Result<Self> {
+    /// Lays out an answer that [fits](Self::fits), and gives it the notices about its totals.
+    pub async fn of(cx: &Context, ask: &Bound, answer: &mut ResultSet) -> Result<Self> {
         let (by, metric) = (&ask.question.by, &ask.metrics[0].name);
-        let down = margin(cx, ask, &by[..1], usize::MAX).await?;
-        let across = margin(cx, ask, &by[1..], usize::MAX).await?;
-        let total = margin(cx, ask, &[], 1).await?;
+        let notices = &mut answer.passport.notices;
+        let down = margin(cx, ask, &by[..1], notices).await?;
+        let across = margin(cx, ask, &by[1..], notices).await?;
+        let total = margin(cx, ask, &[], notices).await?;
+        let answer = &*answer;
         let (down, across) = (groups(&down, answer, 0), groups(&across, answer, 1));
         let is_partial = down.len() > MAX_ROWS || across.len() > MAX_COLUMNS;
         let across = &across[..across.len().min(MAX_COLUMNS)];
