@@ -39,6 +39,7 @@ blocks:
       SELECT customer_name, customer_id, agreement_id, fee_status, reason, expected_rate, charged_rate, so_far, remaining, currency,
              so_far AS size
       FROM gold.fee_differences
+      WHERE fee_status <> 'not checked'
       UNION ALL
       SELECT min(customer_name), min(customer_id), agreement_id, fee_status, reason, NULL, max(charged_rate), NULL, NULL, currency, 0
       FROM gold.listing_fees
