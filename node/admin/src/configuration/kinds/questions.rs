@@ -8,7 +8,7 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, MailCommand};
 use lakewright_catalog::keyspace::{Bookmarks, Mailings, Watches};
 use lakewright_catalog::records::{Bookmark, BookmarkKey, MailSchedule, Recipient, Watch};
-use lakewright_metrics::report::{Report, Saved};
+use lakewright_metrics::report::{Report, Saved, Show};
 use lakewright_proto::{Error, invalid};
 use lakewright_server::auth::Action;
 use serde::{Deserialize, Serialize};
@@ -17,13 +17,20 @@ use super::is_default;
 use crate::configuration::change::{Change, Context, Phase, Steps};
 use crate::configuration::definitions;
 use crate::configuration::files::{Files, within};
-use crate::tenancy::bookmarks::{check_bookmark, new_key};
+use crate::tenancy::bookmarks::{check_bookmark, id_of, new_key};
 use crate::tenancy::reports;
 use crate::tenancy::watches::mail::{Directory, is_report, schedule};
 use crate::tenancy::watches::{self, MAX_WATCHES};
 
 const FILE: &str = "questions.yaml";
 const KIND: &str = "question";
+/// The parameter with the ID of a watched figure's report.
+const REPORT_ID: &str = "of";
+/// Replaces it in a file if the report is the user's, because its ID differs between tenants.
+const REPORT_TITLE: &str = "saved";
+
+/// The user's reports, by their IDs.
+type OwnReports = BTreeMap<String, Report>;
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -106,9 +113,24 @@ struct Stored {
     shown: Question,
 }
 
-fn describe(bookmark: &Bookmark, watch: Option<&Watch>, mail: Option<Mail>) -> Question {
+/// Returns the user's report and the title of the figure that an address names.
+fn own_figure<'a>(address: &str, reports: &'a OwnReports) -> Option<(&'a Report, String)> {
+    let Ok(Some(Saved::Figure { report, title })) = Saved::parse(address) else { return None };
+    Some((reports.get(&report)?, title))
+}
+
+fn describe(
+    bookmark: &Bookmark,
+    watch: Option<&Watch>,
+    mail: Option<Mail>,
+    reports: &OwnReports,
+) -> Question {
     let (page, query) = bookmark.address.split_once('?').unwrap_or_default();
-    let pairs: Vec<(String, String)> = serde_urlencoded::from_str(query).unwrap_or_default();
+    let mut pairs: Vec<(String, String)> = serde_urlencoded::from_str(query).unwrap_or_default();
+    if let Some((report, _)) = own_figure(&bookmark.address, reports) {
+        pairs.retain(|(name, _)| name != REPORT_ID);
+        pairs.push((REPORT_TITLE.to_owned(), report.title.clone()));
+    }
     // A watch whose webhook was deleted sends nothing.
     let watch = watch.and_then(|own| {
         Some(Alert {
@@ -137,13 +159,20 @@ fn describe(bookmark: &Bookmark, watch: Option<&Watch>, mail: Option<Mail>) -> Q
 fn read(cx: Context<'_>) -> Result<BTreeMap<String, Stored>, Error> {
     let directory = Directory::read(cx.admin, cx.id())?;
     let view = cx.admin.services().catalog.view();
+    let bookmarks = view.scan::<Bookmarks>(&(cx.id(), cx.caller.principal.user_id))?;
+    let mut reports = OwnReports::new();
+    for (key, bookmark) in &bookmarks {
+        if let Ok(Some(Saved::Own(report))) = Saved::parse(&bookmark.address) {
+            reports.insert(id_of(key), Report::clone(&report));
+        }
+    }
     let mut all = BTreeMap::new();
-    for (key, bookmark) in view.scan::<Bookmarks>(&(cx.id(), cx.caller.principal.user_id))? {
+    for (key, bookmark) in bookmarks {
         let mailing = view.get::<Mailings>(&key)?;
         let mail = mailing.map(|old| Mail::describe(old.schedule, &old.recipients, &directory));
         // One whose recipients were all deleted sends nothing.
         let mail = mail.filter(|mail| !mail.to.is_empty());
-        let shown = describe(&bookmark, view.get::<Watches>(&key)?.as_ref(), mail);
+        let shown = describe(&bookmark, view.get::<Watches>(&key)?.as_ref(), mail, &reports);
         all.insert(bookmark.name, Stored { key, address: bookmark.address, shown });
     }
     Ok(all)
@@ -164,6 +193,21 @@ fn check_watches(cx: Context<'_>, all: &[&Question]) -> Result<(), Error> {
     Ok(())
 }
 
+/// Returns the address and the watch with which to check a watch. A figure of the user's report is
+/// checked as a report of its own, because that report may not be stored yet.
+fn checkable(address: &str, watch: &Watch, reports: &OwnReports) -> Result<(String, Watch), Error> {
+    let Some((report, title)) = own_figure(address, reports) else {
+        return Ok((address.to_owned(), watch.clone()));
+    };
+    let mut report = report.clone();
+    report.blocks.retain(|block| block.show == Show::Figure && block.title == title);
+    if report.blocks.is_empty() {
+        return Err(invalid(format!("the report {:?} has no figure {title:?}", report.title)));
+    }
+    let digest = Watch { above: None, below: None, ..watch.clone() };
+    Ok((Saved::Own(report.into()).address()?, digest))
+}
+
 /// `destinations` are the webhooks that will accept watches.
 pub(crate) async fn plan<'a>(
     cx: Context<'a>,
@@ -178,6 +222,10 @@ pub(crate) async fn plan<'a>(
     let kind = format!("{KIND} of {}", cx.caller.principal.user_id);
     cx.declare(&kind, Action::RunQueries, declared.keys());
     let kept = omitted.iter().filter(|(name, _)| !cx.is_pruned(&kind, name));
+    let mut reports = OwnReports::new();
+    for (_, old) in kept.clone() {
+        reports.extend(old.shown.report.clone().map(|report| (id_of(&old.key), report)));
+    }
     let kept = kept.map(|(_, question)| &question.shown);
     check_watches(cx, &Vec::from_iter(declared.values().chain(kept)))?;
     // Deleting and unpinning come first, so that the limits hold throughout.
@@ -189,7 +237,8 @@ pub(crate) async fn plan<'a>(
         steps.rehearse(delete);
     }
     let mut declared = Vec::from_iter(declared);
-    declared.sort_by_key(|(_, own)| own.pinned);
+    // A report precedes the watches of its figures.
+    declared.sort_by_key(|(_, question)| (question.pinned, question.report.is_none()));
     let directory = Directory::read(cx.admin, cx.id())?;
     for (name, new) in declared {
         let fault = |e| within(&format!("{KIND} {name}"), e);
@@ -197,12 +246,14 @@ pub(crate) async fn plan<'a>(
         let mail = new.mail.as_ref().map(|mail| mail.parse(&directory));
         let mail = mail.transpose().map_err(fault)?;
         let mail = mail.map(|(times, recipients)| Mail::describe(times, &recipients, &directory));
-        let (bookmark, watch) = records(&name, new, old.as_ref()).map_err(fault)?;
+        let (bookmark, watch) = records(&name, new, old.as_ref(), &reports).map_err(fault)?;
+        let key = old.as_ref().map_or_else(|| new_key(cx.caller), |old| old.key.clone());
         if mail.is_some() && !is_report(&bookmark.address) {
             return Err(fault(invalid("only a report can have `mail`")));
         }
         let before = old.as_ref().map(|old| &old.shown);
-        let after = describe(&bookmark, watch.as_ref(), mail);
+        let after = describe(&bookmark, watch.as_ref(), mail, &reports);
+        reports.extend(after.report.clone().map(|report| (id_of(&key), report)));
         let sets_mail = before.and_then(|before| before.mail.as_ref()) != after.mail.as_ref();
         let Some(change) = Change::of(KIND, &name, [before, Some(&after)], Vec::new())? else {
             continue;
@@ -222,12 +273,11 @@ pub(crate) async fn plan<'a>(
                     true => definitions.session(cx)?,
                     false => cx.admin.session_of(cx.caller, None)?,
                 };
-            let checked =
-                watches::check_question(cx.admin, cx.caller, session, &bookmark.address, watch);
+            let (address, watch) = checkable(&bookmark.address, watch, &reports).map_err(fault)?;
+            let checked = watches::check_question(cx.admin, cx.caller, session, &address, &watch);
             checked.await.map_err(fault)?;
         }
         let sets_watch = !keeps_watch && (watch.is_some() || old.is_some());
-        let key = old.map_or_else(|| new_key(cx.caller), |own| own.key);
         let save = Command::SetBookmark(key.clone(), Some(bookmark));
         let rehearsed = save.clone();
         steps.add(Phase::After, change, async move {
@@ -258,9 +308,10 @@ fn records(
     name: &str,
     new: Question,
     old: Option<&Stored>,
+    reports: &OwnReports,
 ) -> Result<(Bookmark, Option<Watch>), Error> {
     let bookmark = match (&new.report, &new.parameters) {
-        (None, Some(parameters)) => of_page(name, &new, parameters, old)?,
+        (None, Some(parameters)) => of_page(name, &new, parameters, old, reports)?,
         (Some(report), None) if new.page.is_empty() && !new.pinned => {
             if !report.title.is_empty() && report.title != name {
                 return Err(invalid("the `title` of the report must equal the name of its entry"));
@@ -280,12 +331,22 @@ fn of_page(
     new: &Question,
     parameters: &[BTreeMap<String, String>],
     old: Option<&Stored>,
+    reports: &OwnReports,
 ) -> Result<Bookmark, Error> {
-    let pairs = Vec::from_iter(parameters.iter().flatten());
+    let mut pairs = Vec::new();
+    for (parameter, value) in parameters.iter().flatten() {
+        if new.page == "report" && parameter == REPORT_TITLE {
+            let titled = reports.iter().find(|(_, report)| report.title == *value);
+            let (id, _) = titled.ok_or_else(|| invalid(format!("you have no report {value:?}")))?;
+            pairs.push((REPORT_ID, id));
+        } else {
+            pairs.push((parameter.as_str(), value));
+        }
+    }
     let query = serde_urlencoded::to_string(pairs).map_err(|e| invalid(e.to_string()))?;
     let address = format!("/{}?{query}", new.page);
     let mut bookmark = Bookmark { name: name.to_owned(), address, is_pinned: new.pinned };
-    let asked = describe(&bookmark, None, None);
+    let asked = describe(&bookmark, None, None, reports);
     // Another encoding of the same address is no change.
     if let Some(old) =
         old.filter(|old| old.shown.page == asked.page && old.shown.parameters == asked.parameters)
