@@ -145,7 +145,7 @@ marts:
     grain: [agreement_id, currency]
     requires: [billing_event]
     columns:
-      fee_status: "overcharged, probably overcharged or undercharged"
+      fee_status: "overcharged, probably overcharged, undercharged, or not checked while the tier lacks an exchange rate"
       reason: "why the rate is expected, on the latest invoice that differs"
       invoices: "number of invoices that differ"
       last_day: "day of the latest"

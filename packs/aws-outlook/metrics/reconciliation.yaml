@@ -35,13 +35,15 @@ models:
     label: Reconciliation
     description: "the agreements whose fees differ from their rate"
     table: gold.fee_differences
+    lacks_rate:
+      CASE WHEN fee_status = 'not checked' THEN currency END: [so_far_usd, remaining_usd]
     unconverted:
       currency: currency
       amounts:
         so_far_usd: CASE WHEN so_far_usd IS NULL THEN so_far END
         remaining_usd: CASE WHEN remaining_usd IS NULL THEN remaining END
     dimensions:
-      - {name: fee_status, label: Result, order: [overcharged, probably overcharged, undercharged]}
+      - {name: fee_status, label: Result, order: [overcharged, probably overcharged, undercharged, not checked]}
       - {name: reason, label: Why}
       - *customer
       - *customer_id
