@@ -95,7 +95,8 @@ impl<'a> Draft<'a> {
         connector.config_json = keep_scope(&connector, config_json);
         // Running streams need a kept single-use token, so its successor is stored at once.
         let has_new_secrets = secrets.iter().any(|(field, _)| !stored.kept.contains(field));
-        let rotated = (logs_in && has_new_secrets).then(Arc::default);
+        // The stored secrets may belong to another address, so a draft that keeps none cannot read them.
+        let rotated = (stored.kept.is_empty() || logs_in && has_new_secrets).then(Arc::default);
         Ok(Self { admin, connector, secrets, rotated, origin: Origin::Stored(stored) })
     }
 

@@ -4,6 +4,7 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Secrets;
 use lakewright_catalog::records::Connector;
 use lakewright_connector::ConnectorKind;
+use lakewright_connector::aws::{Access, apply_queue_url};
 use lakewright_proto::{Error, ErrorCode, SourceKind};
 use serde_json::{Map, Value};
 
@@ -147,7 +148,15 @@ fn address(kind: &str, old: &Value, config: &Value) -> Value {
     // Compare the bucket or host, ignoring the path.
     let url = config.get("url").and_then(Value::as_str).unwrap_or_default();
     out.insert("bucket".into(), url.split('/').take(3).collect::<Vec<_>>().join("/").into());
+    out.insert("events".into(), events_server(config).into());
     out.into()
+}
+
+/// Returns the server of Partner Central's event queue, unless it is AWS's.
+fn events_server(config: &Value) -> Option<String> {
+    let mut access = Access::take(&mut Map::new(), &mut Vec::new());
+    apply_queue_url(&mut access, config["events_queue_url"].as_str()?).ok()?;
+    access.endpoint_url
 }
 
 #[cfg(test)]
@@ -200,6 +209,7 @@ mod tests {
             ("partner_central", &partner, json!({"endpoint_url": "https://two.example"})),
             ("partner_central", &partner, json!({"sts_endpoint_url": "https://two.example"})),
             ("partner_central", &partner, json!({"account_id": "2"})),
+            ("partner_central", &partner, json!({"events_queue_url": "https://two.example/1/q"})),
             ("one that nobody knows yet", &partner, json!({"host": "two.example"})),
         ] {
             let mut new = old.clone();
@@ -224,6 +234,10 @@ mod tests {
             json!({"access_key_id": "K", "endpoint_url": "https://one.example", "poll_seconds": 5}),
         )
         .unwrap();
+        assert_eq!(same["session_token"], "old session_token");
+        let mut with_events = partner.clone();
+        with_events["events_queue_url"] = "https://sqs.us-east-1.amazonaws.com/1/q".into();
+        let same = kept("partner_central", &partner, with_events).unwrap();
         assert_eq!(same["session_token"], "old session_token");
     }
 }
