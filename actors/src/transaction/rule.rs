@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use lakewright_catalog::Read as _;
 use lakewright_catalog::records::{
-    Delivery, OperationKind, Question, RecordSet, Rule, Slice, Table,
+    Delivery, Operation, OperationKind, Question, RecordSet, Rule, Slice, Table,
 };
 use lakewright_connector::delivery::exports::held_exports;
 use lakewright_connector::delivery::names::without_number;
 use lakewright_connector::delivery::{Delivered, Ledger, Policy};
-use lakewright_proto::{Error, RunId, TenantId, boxed};
+use lakewright_proto::{Error, RunId, Step, TenantId, boxed};
 
 use super::{Transaction, Undo, conflict, deliveries, slices};
 use crate::services::Services;
@@ -83,6 +84,32 @@ async fn next_held(
         }
     };
     Ok(Some((held, replaced)))
+}
+
+/// Refuses to redo a skipped file if that would add its records to those that they may repeat.
+pub(super) fn refuse_skipped(
+    services: &Services,
+    table: &Table,
+    file: &Delivery,
+    logged: &Operation,
+) -> Result<(), Error> {
+    let Some(policy) = policy_of(services, table)? else { return Ok(()) };
+    let may_double =
+        matches!(policy.rule, Rule::Replace(_)) || !policy.is_keyed && !policy.is_confirmed;
+    // The log does not tell a skip from the first undo of another file of the same run.
+    let is_first_decision = logged.number == logged.reversed;
+    if !may_double || !is_first_decision {
+        return Ok(());
+    }
+    let view = services.catalog.view();
+    let may_have_held = view.run(table.tenant_id, file.run)?.is_none_or(|run| run.has_held);
+    if !may_have_held || !deliveries::left_out(&view, table)?.contains(file) {
+        return Ok(());
+    }
+    let name = without_number(&file.file.name);
+    let error = conflict(format!("{name} was left out, and a redo could count its rows twice"));
+    Err(error
+        .advise("; decide what it means with `{} apply --file`", [Step::Resolve.on(&table.name)]))
 }
 
 /// Returns the records that a skipped file replaces by the table's current rule.

@@ -58,6 +58,9 @@ impl Undo {
         let table = tx.state()?.0;
         let mut operation = choose(&tx.services, &table, target, redo)?;
         let delivery = deliveries::find(&tx.services.catalog.view(), &table, operation.id)?;
+        if let Some(file) = delivery.as_ref().filter(|_| redo) {
+            rule::refuse_skipped(&tx.services, &table, file, &operation)?;
+        }
         let mut outdated = RecordSet::default();
         if let Some(of) = delivery.filter(|_| redo)
             && let Some(slice) = Box::pin(slices::boundary(&tx.services, &table, &of, true)).await?

@@ -48,13 +48,27 @@ def test_a_replacement_is_never_guessed_or_applied_twice(node: Server) -> None:
     assert items.rows() == [(1, 1), (1, 1), (2, 8)]
 
 
+def test_a_replacement_keeps_the_rows_of_a_copy_among_its_files(node: Server) -> None:
+    items = Doors(node)
+    load(items, "feb.csv", "month,n 2,1 2,1", "--mode", "append")
+    files = {"feb.csv": csv("month,n 2,1 2,1"), "rest.csv": csv("month,n 2,7")}
+    assert "nothing was replaced" in items.load(files, "--replace-file", "feb.csv")
+    assert items.rows() == [(2, 1), (2, 1)]
+    items.load(files, "--replace-file", "feb.csv", "--reload")
+    assert items.rows() == [(2, 1), (2, 1), (2, 7)]
+    node.cli("table", "verify", "items", "--from-bronze")
+
+
 def test_a_skipped_file_follows_a_later_rule_with_its_columns(node: Server) -> None:
     items = Folder(node, "shop,n a,1 a,1")
     items.read(w1="shop,n,note a,5,x a,5,y")
     assert items.resolve("skip") == "a,1 a,1"
+    assert "count its rows twice" in node.error("undo", "items", "--redo", "--yes")
     items.resolve("replace", "--slice", "file")
+    assert "count its rows twice" in node.error("undo", "items", "--redo", "--yes")
     assert items.resolve("apply", "--file", "w1.csv") == "a,5,x a,5,y"
     assert items.undo() == "a,1 a,1"
+    assert items.undo("--redo") == "a,5,x a,5,y"
     items.verify()
 
 

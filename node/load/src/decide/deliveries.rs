@@ -287,6 +287,13 @@ impl Job<'_> {
                 }
             }
         }
+        // A skipped file may be a copy of the replaced one, whose records are withdrawn.
+        if to.replaced_file.is_some() && !applied.is_empty() && applied.len() < files.len() {
+            let error = invalid(
+                "nothing was replaced, because some of the new files are already loaded or outdated",
+            );
+            return Err(error.advise("; leave those out, or pass {}", [Step::Reload]));
+        }
         found.notices.extend(describe_copies(copies).map(|notice| self.client.text(notice)));
         let successors = self.successors(to)?.filter(|_| policy.is_keyed && !policy.has_version);
         for (place, (file, indexes)) in files.iter().zip(&members).enumerate() {
