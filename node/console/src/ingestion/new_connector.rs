@@ -54,7 +54,6 @@ struct Guide<'a> {
     aws: pb::DescribeSourcesResponse,
     form: &'a Params,
     outcome: pb::ConnectSourceResponse,
-    error: Option<Error>,
     schedules: Vec<(&'static str, &'static str, bool)>,
 }
 
@@ -149,15 +148,11 @@ async fn respond(cx: &Context, kind: &str, form: &Params, action: &str) -> Resul
         return cx.render(page, &Sources { sources: aws.sources });
     };
     let schedules = SCHEDULES.map(|(cron, label)| (cron, label, cron == form.get("cron"))).to_vec();
-    let mut guide =
-        Guide { cx, source, aws, form, outcome: Default::default(), error: None, schedules };
+    let mut guide = Guide { cx, source, aws, form, outcome: Default::default(), schedules };
     match Box::pin(act(cx, &mut guide, action)).await {
         Ok(Some(response)) => return Ok(response),
         Ok(None) => {}
-        Err(e) => {
-            page = page.status(e.http_status());
-            guide.error = Some(e);
-        }
+        Err(e) => page = page.rejected(e),
     }
     cx.render(page, &guide)
 }
