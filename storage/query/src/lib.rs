@@ -124,11 +124,12 @@ pub mod stored_text {
 pub mod views {
     pub use crate::relations::tables::records::Records;
     pub use crate::relations::views::{Heading, Project, SavedRelation, SavedView, Views, base};
+    pub use crate::statements::syntax::ViewName;
     pub use crate::statements::tables::commit::pack::new_record;
     pub use crate::statements::views::check::ViewChange;
     pub use crate::statements::views::declared::{Declarations, DeclaredView};
     pub use crate::statements::views::edit::Author;
-    pub use crate::statements::views::statement::{CreateView, DropViews, ViewName, ViewStatement};
+    pub use crate::statements::views::statement::{CreateView, DropViews, ViewStatement};
     pub use crate::statements::views::succession::Definition;
 }
 

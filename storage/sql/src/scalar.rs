@@ -187,3 +187,7 @@ impl<'a> RowStrings<'a> {
         self.0.is_valid(row).then(|| self.0.value(row))
     }
 }
+
+pub(crate) fn is_text(t: &DataType) -> bool {
+    matches!(t, DataType::Utf8 | DataType::LargeUtf8 | DataType::Utf8View)
+}

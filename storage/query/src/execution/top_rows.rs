@@ -25,8 +25,9 @@ use datafusion_datasource::file_groups::FileGroup;
 use datafusion_datasource::source::DataSourceExec;
 use lakewright_sql::walk::Rewrite as _;
 
+use super::table::columns::scan::TopRows;
 use crate::execution::Plan;
-use crate::execution::table::source::{LakeSource, TopRows, as_lake_scan};
+use crate::execution::table::source::{LakeSource, as_lake_scan};
 
 /// With a higher limit, the first batches set a bound that too many rows pass.
 const MAX_LIMIT: usize = 1_024;

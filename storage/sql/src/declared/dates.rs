@@ -19,7 +19,7 @@ use datafusion::logical_expr::{Expr, LogicalPlan, Projection, ScalarUDF, lit};
 use datafusion::optimizer::AnalyzerRule;
 use lakewright_proto::time::DAY_US;
 
-use crate::functions::time::zones::Zone;
+use crate::functions::time::zone::Zone;
 use crate::scalar::{Fails, RowStrings, Scalar};
 use crate::walk::RewritePlan as _;
 use crate::walk::columns::{Source, locate, sources};

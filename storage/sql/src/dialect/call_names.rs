@@ -18,7 +18,7 @@ use crate::functions::forms::text;
 use crate::functions::sorted::{OR_OUTPUT, contains};
 use crate::rewrite::names::aggregates::is_aggregate;
 use crate::rewrite::names::columns::has_single_table;
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::{Walk as _, visit_expressions};
 
 /// Resolves references to the calls in select lists.

@@ -16,7 +16,8 @@ use datafusion::optimizer::AnalyzerRule;
 
 use super::expressions::rewrite_expressions;
 use crate::functions::casts;
-use crate::functions::time::zones::{ADD_IN_ZONE, Zone};
+use crate::functions::time::zone::Zone;
+use crate::functions::time::zones::ADD_IN_ZONE;
 use crate::walk::{Rewrite as _, RewritePlan as _};
 
 extensions_options! {

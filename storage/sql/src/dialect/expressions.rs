@@ -54,3 +54,6 @@ pub(super) fn string_literal(expr: &Expr) -> Option<&str> {
         _ => None,
     }
 }
+
+/// Functions whose arguments have a common type.
+pub(super) const UNIFORM: [&str; 4] = ["coalesce", "nullif", "greatest", "least"];

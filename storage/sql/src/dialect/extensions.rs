@@ -15,7 +15,8 @@ use datafusion::sql::sqlparser::ast::{
 
 use super::patterns::with_plain_escapes;
 use crate::functions::forms::{arguments, from_template, literal, text};
-use crate::rewrite::precedence::{call, take_expr};
+use crate::rewrite::precedence::call;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::{Walk as _, visit_expressions_mut};
 
 /// An internal operator that returns the elements of its left operand as a one-dimensional array.

@@ -13,10 +13,10 @@ use datafusion::sql::sqlparser::ast::{
     SelectItem, SetExpr, Statement, TableFactor, UnaryOperator, Value, VisitorMut,
 };
 
-use super::quoted::UNIFORM;
+use super::expressions::UNIFORM;
 use crate::functions::forms::{arguments, from_template, text};
 use crate::functions::numeric::notes;
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::{Walk as _, visit_expressions, visit_expressions_mut};
 
 /// Longer fractions, such as the digits of pi, are declared as floats.

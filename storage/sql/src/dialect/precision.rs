@@ -16,7 +16,7 @@ use datafusion::common::{DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, ExprSchemable as _, LogicalPlan, Projection, Union, cast};
 
-use super::quoted::UNIFORM;
+use super::expressions::UNIFORM;
 use crate::functions::casts::convert;
 use crate::functions::spans::INTERVAL;
 use crate::functions::time::microseconds::{in_microseconds, wider};

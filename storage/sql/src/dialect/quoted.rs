@@ -20,7 +20,7 @@ use datafusion::logical_expr::{
 };
 use datafusion::sql::sqlparser::ast::{self, BinaryOperator};
 
-use super::expressions::string_literal;
+use super::expressions::{UNIFORM, string_literal};
 use super::extensions::FLATTENED;
 use super::precision::{align_times, keep_fraction};
 use super::widths::match_widths;
@@ -32,10 +32,8 @@ use crate::functions::spans::{DIVIDE_INTERVAL, INTERVAL, MULTIPLY_INTERVAL};
 use crate::functions::syntax::AS_TIMESTAMP;
 use crate::functions::time::microseconds::in_microseconds;
 use crate::functions::time::zones::LOCAL_TIMESTAMP;
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 
-/// Functions whose arguments have a common type.
-pub(super) const UNIFORM: [&str; 4] = ["coalesce", "nullif", "greatest", "least"];
 /// An internal operator that returns its left operand with the type of its right one.
 const TYPED_AS: &str = "TYPED AS";
 /// The longest SQL text that is repeated as the right operand of [`TYPED_AS`].

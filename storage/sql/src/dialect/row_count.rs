@@ -23,7 +23,7 @@ use datafusion::sql::sqlparser::ast::{
 use super::expressions::{rewrite_expressions, string_literal};
 use crate::functions::forms::text;
 use crate::rewrite::names::star::is_hidden;
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::{Rewrite as _, Walk as _};
 
 /// Followed by a table name, the argument that represents `t.*` and the name of the added column.

@@ -26,8 +26,8 @@ use lakewright_proto::time::DAY_US;
 use super::spans::{MAKE_INTERVAL, PARTS};
 use super::time::clock::Unit;
 use super::time::texts::expand_timestamp_literal;
-use crate::rewrite::precedence::take_expr;
 pub(crate) use crate::rewrite::relations::{column, literal};
+use crate::rewrite::syntax::take_expr;
 use crate::walk::{Walk as _, visit_expressions};
 
 /// Rewrites the function calls in a statement.

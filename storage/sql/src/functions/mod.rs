@@ -36,7 +36,8 @@ use datafusion::functions_aggregate::average::avg_udaf;
 use datafusion::logical_expr::ScalarUDF;
 use datafusion::sql::sqlparser::ast::Statement;
 
-use crate::rewrite::relations::{self, Tables};
+use crate::rewrite::relations::Tables;
+use crate::rewrite::relations::using::aliases::resolve_series;
 
 /// Adds the functions to a session.
 pub fn register(state: &mut SessionState) -> DfResult<()> {
@@ -86,7 +87,7 @@ pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 9] {
 pub(super) fn rewrite(statement: &mut Statement, tables: &Tables) -> DfResult<()> {
     sets::rewrite(statement);
     if series::names::rewrite(statement) {
-        relations::series::resolve(statement, tables)?;
+        resolve_series(statement, tables)?;
     }
     forms::alias_casts(statement);
     syntax::rewrite(statement);

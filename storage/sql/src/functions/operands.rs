@@ -28,8 +28,9 @@ use lakewright_proto::interval::normalize_interval_literal;
 
 use super::numeric::notes::{self, IMPLICIT, noted};
 use super::spans;
-use super::time::microseconds::{in_microseconds, is_text};
+use super::time::microseconds::in_microseconds;
 use super::time::texts::expand_timestamp_literal;
+use crate::scalar::is_text;
 
 /// A decimal and a literal with more places than this together are declared as a float.
 const DECIMALS: i8 = 12;

@@ -15,8 +15,9 @@ use lakewright_proto::quote;
 
 use super::forms::{arguments, from_template};
 use crate::rewrite::from_clause::values;
-use crate::rewrite::precedence::{call, take_expr};
+use crate::rewrite::precedence::call;
 use crate::rewrite::relations::{folded, table_alias};
+use crate::rewrite::syntax::take_expr;
 use crate::walk::Walk as _;
 
 /// Rewrites the set-returning functions of a statement.

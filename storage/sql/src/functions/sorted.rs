@@ -25,7 +25,7 @@ use datafusion::sql::sqlparser::parser::Parser;
 use super::forms::text;
 use crate::rewrite::names::aggregates::is_aggregate;
 use crate::rewrite::names::columns::has_single_table;
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::{Walk, visit_expressions};
 
 /// An internal operator: `'x' OR OUTPUT e` is the input column `x` if there is one, and else `e`.

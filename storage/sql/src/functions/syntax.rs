@@ -16,8 +16,9 @@ use datafusion::sql::sqlparser::ast::{
 use super::casts::bits;
 use super::forms::{arguments, can_repeat, from_template, literal, text};
 use super::sorted::position;
-use crate::rewrite::precedence::{call, take_expr};
+use crate::rewrite::precedence::call;
 use crate::rewrite::relations::folded;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::Walk as _;
 
 /// An internal operator that converts its left operand to a timestamp if it is a date.

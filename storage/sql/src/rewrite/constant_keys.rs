@@ -16,7 +16,8 @@ use datafusion::sql::sqlparser::ast::{
     OrderByKind, Query, Select, SelectItem, SetExpr, Statement, Value, Visitor, VisitorMut,
 };
 
-use super::precedence::{call, take_expr};
+use super::precedence::call;
+use super::syntax::take_expr;
 use crate::walk::Walk as _;
 
 /// Removes constant sort keys.

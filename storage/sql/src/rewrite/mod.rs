@@ -8,3 +8,4 @@ pub mod precedence;
 pub mod read_only;
 pub mod relations;
 pub(crate) mod row_values;
+pub mod syntax;

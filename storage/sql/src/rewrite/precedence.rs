@@ -21,6 +21,7 @@ use datafusion::sql::sqlparser::ast::{
 };
 
 use super::names::functions;
+use super::syntax::take_expr;
 use crate::walk::Walk as _;
 
 /// The SQL function that is applied to a value before it is cast to a timestamp.
@@ -202,11 +203,6 @@ enum Part {
     Not,
     Operand(Expr),
     Operator(BinaryOperator),
-}
-
-/// Takes an expression, leaving a placeholder.
-pub fn take_expr(expr: &mut Expr) -> Expr {
-    std::mem::replace(expr, Expr::Identifier(Ident::new("")))
 }
 
 /// Flattens a condition in source order.

@@ -16,7 +16,7 @@ use datafusion::sql::sqlparser::ast::{
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
-use super::precedence::take_expr;
+use super::syntax::take_expr;
 use crate::walk::Walk as _;
 
 /// Expands row comparisons to column comparisons.

@@ -16,7 +16,7 @@ use super::parameters::{index_of, parameter_index};
 use super::{constant, external};
 use crate::functions::forms::arguments;
 use crate::rewrite::limits;
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::{Walk, visit_expressions};
 
 /// Maximum size of the values in one tree. Each occurrence of a parameter counts.

@@ -13,7 +13,7 @@ use super::bind::Values;
 use super::constant;
 use super::parameters::{index_of, is_mark};
 use crate::lexer::{is_keyword, valid_lexemes};
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::visit_expressions_mut;
 
 /// Replaces the parameters that are bound. `marks` has the index of each `?`.

@@ -25,9 +25,9 @@ use datafusion::logical_expr::{
 };
 
 use super::guards::{after_correlation, plan_can_fail};
-use super::nodes::{union_all, within_order};
 use super::plans::{
-    aliased, collect_outer_refs, is_correlated, joined, named, outer_refs, projected,
+    aliased, collect_outer_refs, columns, is_correlated, joined, named, outer_refs, projected,
+    union_all,
 };
 use super::{Unnest, filtered};
 use crate::relations::deferred::varies;
@@ -109,10 +109,6 @@ impl OuterColumns {
         collect_outer_refs(expr, &mut found).is_err()
             || found.iter().any(|c| self.position(c).is_some())
     }
-}
-
-pub(super) fn columns(keys: &[Column]) -> impl Iterator<Item = Expr> + '_ {
-    keys.iter().cloned().map(Expr::Column)
 }
 
 impl Unnest {
@@ -406,4 +402,15 @@ fn kind(plan: &LogicalPlan) -> &'static str {
         LogicalPlan::TableScan(_) => "a table scan filter",
         _ => "this clause",
     }
+}
+
+pub(super) fn within_order(
+    outer: &OuterColumns,
+    order: Vec<SortExpr>,
+    keys: &[Column],
+) -> DfResult<Vec<SortExpr>> {
+    order
+        .into_iter()
+        .map(|key| Ok(SortExpr { expr: outer.within(key.expr, keys)?, ..key }))
+        .collect()
 }

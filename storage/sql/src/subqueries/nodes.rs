@@ -10,14 +10,13 @@ use std::sync::Arc;
 use datafusion::common::{Column, JoinType, plan_err};
 use datafusion::error::Result as DfResult;
 use datafusion::functions_window::row_number::row_number;
-use datafusion::logical_expr::expr::Sort as SortExpr;
 use datafusion::logical_expr::{
     Aggregate, EmptyRelation, Expr, ExprFunctionExt as _, Join, JoinConstraint, Limit, LogicalPlan,
-    Operator, Projection, Sort, Union, Window, binary_expr, lit, when,
+    Operator, Projection, Sort, Window, binary_expr, lit, when,
 };
 
-use super::dependent::{Dependent, OuterColumns, columns};
-use super::plans::{aliased, joined, named, projected, scalar_subquery};
+use super::dependent::{Dependent, OuterColumns, within_order};
+use super::plans::{aliased, columns, joined, named, projected, scalar_subquery, union_all};
 use super::{Unnest, filtered};
 
 impl Unnest {
@@ -308,26 +307,4 @@ pub(super) struct Grouped {
     pub op: Operator,
     /// The value of each aggregate after the join. Unmatched rows get the value for empty input.
     pub values: Vec<Expr>,
-}
-
-/// Builds a union and restores the qualified column names, which a union drops.
-pub(super) fn union_all<'a>(
-    each: Vec<Arc<LogicalPlan>>,
-    names: impl Iterator<Item = &'a Column>,
-) -> DfResult<LogicalPlan> {
-    let union = LogicalPlan::Union(Union::try_new_with_loose_types(each)?);
-    let exprs =
-        columns(&union.schema().columns()).zip(names).map(|(e, name)| named(e, name)).collect();
-    projected(union, exprs)
-}
-
-pub(super) fn within_order(
-    outer: &OuterColumns,
-    order: Vec<SortExpr>,
-    keys: &[Column],
-) -> DfResult<Vec<SortExpr>> {
-    order
-        .into_iter()
-        .map(|key| Ok(SortExpr { expr: outer.within(key.expr, keys)?, ..key }))
-        .collect()
 }

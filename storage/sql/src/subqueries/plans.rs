@@ -14,7 +14,7 @@ use datafusion::logical_expr::logical_plan::Subquery;
 use datafusion::logical_expr::utils::conjunction;
 use datafusion::logical_expr::{
     Aggregate, Expr, Join, JoinConstraint, JoinType, Limit, LogicalPlan, Projection, SubqueryAlias,
-    lit,
+    Union, lit,
 };
 
 use crate::walk::Rewrite as _;
@@ -176,4 +176,19 @@ pub(super) fn scalar_subquery(plan: LogicalPlan) -> Expr {
         outer_ref_columns: vec![],
         spans: Spans::new(),
     })
+}
+
+pub(super) fn columns(keys: &[Column]) -> impl Iterator<Item = Expr> + '_ {
+    keys.iter().cloned().map(Expr::Column)
+}
+
+/// Builds a union and restores the qualified column names, which a union drops.
+pub(super) fn union_all<'a>(
+    each: Vec<Arc<LogicalPlan>>,
+    names: impl Iterator<Item = &'a Column>,
+) -> DfResult<LogicalPlan> {
+    let union = LogicalPlan::Union(Union::try_new_with_loose_types(each)?);
+    let exprs =
+        columns(&union.schema().columns()).zip(names).map(|(e, name)| named(e, name)).collect();
+    projected(union, exprs)
 }

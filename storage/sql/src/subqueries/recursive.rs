@@ -19,8 +19,8 @@ use datafusion::logical_expr::{
     LogicalPlan, LogicalPlanBuilder, Operator, RecursiveQuery, TableScan, binary_expr,
 };
 
-use super::dependent::{Dependent, OuterColumns, columns};
-use super::plans::{named, projected};
+use super::dependent::{Dependent, OuterColumns};
+use super::plans::{columns, named, projected};
 use super::{Unnest, filtered};
 use crate::walk::RewritePlan as _;
 

@@ -17,10 +17,9 @@ use datafusion::logical_expr::{
 };
 
 use super::guards::plan_can_fail;
-use super::nodes::union_all;
 use super::plans::{
     bind_outer, count_rows, joined, named, outer_refs, projected, scalar_subquery, select_columns,
-    with_columns,
+    union_all, with_columns,
 };
 use super::predicates::inline_projection;
 use super::{Unnest, only_row};

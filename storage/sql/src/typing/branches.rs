@@ -14,7 +14,8 @@ use datafusion::logical_expr::{
 };
 
 use super::Pass;
-use super::plans::{Relation, merged};
+use super::plans::merged;
+use super::relation::Relation;
 use super::types::{Kind, Type, UNCONSTRAINED, decimal, element, retyped, with_element};
 use super::values::{Purpose, Value};
 use crate::dialect::resolve_union;

@@ -10,7 +10,7 @@ use datafusion::functions_aggregate::count::count_udaf;
 use datafusion::logical_expr::type_coercion::functions::fields_with_udf;
 use datafusion::logical_expr::{Expr, Operator, WindowFunctionDefinition, when};
 
-use super::expressions::assemble;
+use super::expressions::{assemble, describe};
 use super::operators::arithmetic;
 use super::types::{Kind, Origin, Type, UNCONSTRAINED, decimal, element, retyped};
 use super::values::{Purpose, Value};
@@ -20,16 +20,6 @@ use crate::functions::casts::bytes::OCTET_LENGTH;
 use crate::functions::spans::LENGTH;
 use crate::functions::total;
 use crate::scalar::{ResultType, Scalar};
-
-/// Returns a call's function name and number of arguments.
-pub(super) fn describe(expr: &Expr) -> Option<(&str, usize)> {
-    match expr {
-        Expr::ScalarFunction(call) => Some((call.name(), call.args.len())),
-        Expr::AggregateFunction(call) => Some((call.func.name(), call.params.args.len())),
-        Expr::WindowFunction(call) => Some((call.fun.name(), call.params.args.len())),
-        _ => None,
-    }
-}
 
 /// Returns whether an argument, or its elements, must have the common type of such arguments.
 fn is_uniform(name: &str, at: usize, count: usize) -> bool {

@@ -4,36 +4,22 @@ use std::mem::take;
 use std::sync::Arc;
 
 use arrow_schema::DataType;
+use datafusion::common::DFSchema;
 use datafusion::common::tree_node::{Transformed, TreeNode as _};
-use datafusion::common::{Column, DFSchema, DFSchemaRef};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr::{InSubquery, SetComparison};
 use datafusion::logical_expr::expr_rewriter::NamePreserver;
 use datafusion::logical_expr::{Expr, ExprSchemable as _, Operator, Subquery};
 
-use super::calls::describe;
 use super::operators::{
     apply_note, arithmetic, involves_numbers, negate, prepare_try_cast, written_cast,
 };
-use super::plans::Relation;
+use super::relation::{Relation, Scope};
 use super::types::{Kind, Origin, Type, retyped};
 use super::values::{Purpose, Value, unify};
 use super::{Pass, with_stack};
 use crate::functions::casts::bytes::PARSE_BYTES;
 use crate::functions::numeric::notes;
-
-/// The columns that an expression can read.
-#[derive(Clone)]
-pub(super) struct Scope {
-    pub(super) schema: DFSchemaRef,
-    pub(super) types: Arc<[Type]>,
-}
-
-impl Scope {
-    fn find(&self, column: &Column) -> Option<Type> {
-        self.types.get(self.schema.maybe_index_of_column(column)?).cloned()
-    }
-}
 
 fn with_operands(shell: Expr, operands: Vec<Value>) -> DfResult<Expr> {
     let mut operands = operands.into_iter();
@@ -297,5 +283,15 @@ impl Pass {
                 *known = of.clone();
             }
         }
+    }
+}
+
+/// Returns a call's function name and number of arguments.
+pub(super) fn describe(expr: &Expr) -> Option<(&str, usize)> {
+    match expr {
+        Expr::ScalarFunction(call) => Some((call.name(), call.args.len())),
+        Expr::AggregateFunction(call) => Some((call.func.name(), call.params.args.len())),
+        Expr::WindowFunction(call) => Some((call.fun.name(), call.params.args.len())),
+        _ => None,
     }
 }

@@ -5,6 +5,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::type_coercion::binary::BinaryTypeCoercer;
 use datafusion::logical_expr::{Operator, binary_expr, cast, lit, try_cast, when};
 
+use super::rounding::round;
 use super::types::{Kind, Origin, Type, UNCONSTRAINED, decimal, element, with_element};
 use super::values::Value;
 use crate::functions::numeric::convert::PARSE;
@@ -191,7 +192,7 @@ pub(super) fn prepare_try_cast(value: &mut Value, to: &DataType) -> DfResult<()>
         if value.of.held.is_floating() {
             value.of.kind = Kind::Float8;
         }
-        *value = super::math::round("round", std::mem::take(value), None)?;
+        *value = round("round", std::mem::take(value), None)?;
     } else if to.is_decimal() && value.of.held.is_floating() {
         // Arrow's cast only tests the range, because it invents digits.
         let fits = try_cast(value.expr.clone(), to.clone()).is_not_null();

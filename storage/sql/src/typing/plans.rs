@@ -9,10 +9,10 @@ use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr_rewriter::NamePreserver;
 use datafusion::logical_expr::{
-    Aggregate, Distinct, Expr, Join, LogicalPlan, Projection, TableScan, ident, lit,
+    Aggregate, Distinct, Expr, Join, LogicalPlan, TableScan, ident, lit,
 };
 
-use super::expressions::Scope;
+use super::relation::{Relation, Scope, project};
 use super::types::{Kind, Origin, Type};
 use super::values::{Purpose, Value};
 use super::{Pass, stored, with_stack};
@@ -24,43 +24,6 @@ use crate::walk::failures::CALL_PART;
 
 /// The type in which the PostgreSQL connector stores a `numeric` without a scale.
 const PLAIN_NUMERIC: DataType = DataType::Decimal128(38, 20);
-
-/// A typed plan.
-#[derive(Clone, Default)]
-pub(super) struct Relation {
-    pub(super) plan: LogicalPlan,
-    pub(super) types: Vec<Type>,
-}
-
-impl Relation {
-    pub(super) fn scope(&self) -> Scope {
-        Scope { schema: Arc::clone(self.plan.schema()), types: self.types.as_slice().into() }
-    }
-
-    pub(super) fn columns(&self) -> Vec<Value> {
-        let columns = self.plan.schema().iter().zip(&self.types);
-        columns.map(|(name, of)| Value { expr: Expr::from(name), of: of.clone() }).collect()
-    }
-
-    /// Replaces the [`Self::columns`] with values that are computed from them.
-    pub(super) fn with_columns(self, columns: Vec<Value>) -> DfResult<Self> {
-        let (exprs, types): (Vec<_>, Vec<_>) = columns.into_iter().map(|v| (v.expr, v.of)).unzip();
-        let names = Arc::clone(self.plan.schema());
-        let plan = match exprs.iter().all(|expr| matches!(expr, Expr::Column(_))) {
-            true => self.plan,
-            false => project(self.plan, exprs, &names)?,
-        };
-        Ok(Self { plan, types })
-    }
-}
-
-fn project(input: LogicalPlan, exprs: Vec<Expr>, names: &DFSchema) -> DfResult<LogicalPlan> {
-    let named = exprs.into_iter().zip(names.columns()).map(|(expr, name)| match &expr {
-        Expr::Column(own) if *own == name => expr,
-        _ => expr.alias_qualified(name.relation, name.name),
-    });
-    Projection::try_new(named.collect(), Arc::new(input)).map(LogicalPlan::Projection)
-}
 
 /// Returns the columns of all inputs. A name refers to the first that has it.
 pub(super) fn merged(inputs: &[Scope]) -> Scope {

@@ -8,7 +8,7 @@ mod lists;
 mod owner;
 pub(crate) mod prune;
 mod read_ahead;
-mod readers;
+pub(crate) mod readers;
 mod row_selection;
 pub(crate) mod scan;
 pub(crate) mod snapshots;

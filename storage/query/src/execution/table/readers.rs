@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use datafusion::datasource::physical_plan::{ParquetFileMetrics, ParquetFileReaderFactory};
-use datafusion::error::Result as DfResult;
+use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::execution::cache::cache_manager::{
     CachedFileMetadataEntry, FileMetadata, FileMetadataCache,
 };
@@ -19,13 +19,12 @@ use datafusion_datasource::PartitionedFile;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use lakewright_storage::parquet::Input;
+use lakewright_storage::table::DeletionVectorRef;
 use object_store::{ObjectMeta, ObjectStore};
 use parquet::arrow::arrow_reader::ArrowReaderOptions;
 use parquet::arrow::async_reader::AsyncFileReader;
 use parquet::errors::Result;
 use parquet::file::metadata::{PageIndexPolicy, ParquetMetaData};
-
-use super::scan::STORE_URL;
 
 /// A file whose footer has been parsed.
 #[derive(Clone)]
@@ -169,4 +168,31 @@ impl AsyncFileReader for Reader {
             Ok(opened.footer)
         })
     }
+}
+
+/// The URL under which sessions register the lake's object store.
+pub(crate) const STORE_URL: &str = "lakewright://store";
+
+/// Describes a data file for a `LakeSource`. The vector also covers the file's hidden rows.
+pub(crate) fn lake_file(
+    path: &str,
+    size: u64,
+    vector: Option<DeletionVectorRef>,
+) -> DfResult<PartitionedFile> {
+    let mut file = PartitionedFile::new(path, size);
+    // Catalog paths are already percent-encoded.
+    file.object_meta.location = object_store::path::Path::parse(path)
+        .map_err(|e| DataFusionError::External(Box::new(e)))?;
+    Ok(match vector {
+        Some(vector) => file.with_extension(vector),
+        None => file,
+    })
+}
+
+/// Reads a footer through the cache that the scan also uses.
+pub(super) async fn read_footer(
+    runtime: &RuntimeEnv,
+    file: &PartitionedFile,
+) -> DfResult<Arc<ParquetMetaData>> {
+    Ok(LakeReaders::new(runtime)?.open(&file.object_meta, PageIndexPolicy::Optional).await?.footer)
 }

@@ -38,22 +38,20 @@ use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 use parquet::file::metadata::ParquetMetaData;
 
 use super::columns::lookup::Lookup;
+use super::columns::scan::WIDE_ROW;
 use super::lists::FilledList;
 use super::prune::Bounds;
-use super::source::{LakeSource, SplitScans, is_outside, lake_file, read_footer, split_evenly};
+use super::readers::{STORE_URL, lake_file, read_footer};
+use super::source::{LakeSource, SplitScans, is_outside, split_evenly};
 use crate::execution::log;
 use crate::execution::statistics::{TableEstimate, selectivity};
 
-/// The URL under which sessions register the lake's object store.
-pub(crate) const STORE_URL: &str = "lakewright://store";
 /// The column that clients use to read a change table incrementally.
 const COMMIT: &str = "_change_commit";
 /// The catalog version that added a row's file. See [`SnapshotTable::with_versions`].
 pub(crate) const FILE_VERSION: &str = "_file_version";
 /// Maximum concurrent footer reads.
 const FOOTERS: usize = 16;
-/// The bytes per row from which it pays to decode only the rows that pass a filter.
-pub(super) const WIDE_ROW: f64 = 256.0;
 /// The fraction of matching rows below which that pays for narrow rows too.
 const RARE: f64 = 0.001;
 /// The rows of a lookup that one core reads alone.

@@ -38,15 +38,15 @@ use lakewright_storage::error::StorageError;
 use lakewright_storage::table::DeletionVectorRef;
 use lakewright_storage::table::schemas::{self, FORMER_NAMES};
 use object_store::ObjectStore;
-use parquet::file::metadata::{PageIndexPolicy, ParquetMetaData};
+use parquet::file::metadata::ParquetMetaData;
 
 use super::columns::CacheUser;
 use super::columns::lookup::{Candidates, Lookup};
-use super::columns::scan::CachedScan;
+use super::columns::scan::{CachedScan, TopRows};
 use super::disk_cache::CachingReaders;
 use super::lists::FilledList;
 use super::read_ahead::{Loader, ReadAhead};
-use super::readers::LakeReaders;
+use super::readers::{LakeReaders, read_footer};
 use super::row_selection::{only_rows, part_of_file, selection_bytes, without_deleted};
 
 /// A session extension that gives every scan all partitions, however small its table is.
@@ -55,13 +55,6 @@ pub(crate) struct SplitScans;
 /// A file extension that makes a byte range select the same fraction of the rows. Otherwise a row
 /// group belongs to the range in which it starts. All ranges of a file must agree on this.
 pub(crate) struct SplitRows;
-
-/// Describes the `ORDER BY … LIMIT` that reads a scan.
-#[derive(Clone, Copy)]
-pub(crate) struct TopRows {
-    /// Whether to read the newest rows first, because keys and times tend to grow.
-    pub is_descending: bool,
-}
 
 /// Divides files into `count` groups of byte ranges with equal total size.
 pub(crate) fn split_evenly(groups: &[FileGroup], count: usize) -> Vec<FileGroup> {
@@ -76,30 +69,6 @@ pub(crate) fn split_evenly(groups: &[FileGroup], count: usize) -> Vec<FileGroup>
 pub(crate) fn is_outside(path: &str, tenant: TenantId) -> bool {
     let folder = format!("tenant_id={tenant}");
     !path.split('/').any(|part| part == folder) || path.split('/').any(|part| part == "..")
-}
-
-/// Describes a data file for a [`LakeSource`]. The vector also covers the file's hidden rows.
-pub(crate) fn lake_file(
-    path: &str,
-    size: u64,
-    vector: Option<DeletionVectorRef>,
-) -> DfResult<PartitionedFile> {
-    let mut file = PartitionedFile::new(path, size);
-    // Catalog paths are already percent-encoded.
-    file.object_meta.location = object_store::path::Path::parse(path)
-        .map_err(|e| DataFusionError::External(Box::new(e)))?;
-    Ok(match vector {
-        Some(vector) => file.with_extension(vector),
-        None => file,
-    })
-}
-
-/// Reads a footer through the cache that the scan also uses.
-pub(super) async fn read_footer(
-    runtime: &RuntimeEnv,
-    file: &PartitionedFile,
-) -> DfResult<Arc<ParquetMetaData>> {
-    Ok(LakeReaders::new(runtime)?.open(&file.object_meta, PageIndexPolicy::Optional).await?.footer)
 }
 
 /// Returns the files and options of an operator, if it scans a table of the lake.

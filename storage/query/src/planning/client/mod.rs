@@ -12,7 +12,6 @@ pub(crate) mod relations;
 mod rewrite;
 pub(crate) mod row_order;
 pub(crate) mod sequences;
-mod show;
 pub(crate) mod table;
 mod types;
 mod zone;

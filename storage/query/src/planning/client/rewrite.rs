@@ -10,6 +10,7 @@
 mod catalog_types;
 pub(crate) mod result;
 mod sets;
+mod show;
 mod system;
 mod tids;
 
@@ -26,10 +27,10 @@ use datafusion::sql::sqlparser::ast::{
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 use lakewright_sql::functions::forms::from_template;
-use lakewright_sql::rewrite::precedence::{call, take_expr};
+use lakewright_sql::rewrite::precedence::call;
+use lakewright_sql::rewrite::syntax::take_expr;
 use lakewright_sql::walk::Walk as _;
 
-use super::show;
 use crate::relations::names::normalized;
 use catalog_types::CatalogTypes;
 

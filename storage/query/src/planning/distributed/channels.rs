@@ -24,7 +24,7 @@ use tonic::metadata::MetadataMap;
 use uuid::Uuid;
 
 use super::errors::Failure;
-use super::worker::{TICKET_HEADER, Ticket};
+use super::ticket::{TICKET_HEADER, Ticket};
 use crate::execution::cluster::Cluster;
 use crate::execution::failure::external;
 use crate::relations::resources::Resources;

@@ -1,5 +1,7 @@
 //! Decides whether to distribute a query, starts it, and retries it until its first row.
 
+mod explain;
+
 use std::sync::Arc;
 use std::task::Poll;
 
@@ -15,21 +17,21 @@ use lakewright_proto::NodeId;
 use lakewright_sql::cancel::CancelToken;
 use tokio::sync::mpsc;
 
+use super::Plan;
 use super::channels::{Channels, Routes};
 use super::codec::Codec;
 use super::errors::Failure;
 use super::operators::StageExec;
 use super::size::{ROWS_PER_NODE, scanned_rows};
 use super::stages::{self, Staged};
-use super::worker::{Ticket, join};
-use super::{Plan, explain};
+use super::ticket::Ticket;
+use super::worker::join;
 use crate::execution::failure::external;
 use crate::execution::joins::push_down_keys;
-use crate::execution::log;
 use crate::execution::opaque::Opaque;
 use crate::execution::pausing::pausing;
-use crate::execution::physical_plan;
 use crate::execution::table::source::SplitScans;
+use crate::execution::{log, physical_plan};
 use crate::planning::planner::Planner;
 use crate::relations::scope::Scope;
 

@@ -8,11 +8,11 @@ mod channels;
 mod codec;
 pub(crate) mod coordinator;
 mod errors;
-mod explain;
 mod operators;
 mod service;
 mod size;
 mod stages;
+mod ticket;
 mod worker;
 
 use std::sync::Arc;

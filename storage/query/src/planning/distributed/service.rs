@@ -18,7 +18,8 @@ use tonic::codegen::Service;
 use tonic::codegen::http::{Request, Response};
 use tonic::server::NamedService;
 
-use super::worker::{TICKET_HEADER, Ticket, join};
+use super::ticket::{TICKET_HEADER, Ticket};
+use super::worker::join;
 use crate::execution::cluster::Running;
 use crate::relations::resources::Resources;
 

@@ -1,7 +1,6 @@
 //! The state of one distributed query on one node.
 
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 
 use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
@@ -9,80 +8,19 @@ use datafusion_distributed::{
     DistributedExt as _, DistributedTaskContext, Worker, WorkerPlanRewriteEvent,
     WorkerPlanRewriteEventResponse, WorkerQueryContext, WorkerSessionBuilder,
 };
-use lakewright_proto::{Error, ErrorCode, TenantId, async_impl};
+use lakewright_proto::{Error, async_impl};
 use lakewright_sql::cancel::CancelGuard;
-use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::time::Instant;
-use uuid::Uuid;
 
 use super::channels::Channels;
 use super::codec::{Codec, reject_plain_scans};
+use super::ticket::Ticket;
 use crate::execution::cluster::{Limits, Running};
 use crate::execution::failure::query_error;
 use crate::execution::opaque::Opaque;
 use crate::planning::planner::Planner;
-use crate::relations::client::session_settings::SessionSettings;
-use crate::relations::resources::{Resources, SessionRequest};
-
-/// Increase this when an encoded plan changes its meaning. Builds can share a version number.
-const PLAN_FORMAT: u32 = 2;
-/// The header that carries a [`Ticket`] as JSON.
-pub(super) const TICKET_HEADER: &str = "lakewright-query";
-
-/// Describes a query in every call between its nodes.
-#[derive(Serialize, Deserialize)]
-pub(crate) struct Ticket {
-    pub id: Uuid,
-    build: String,
-    tenant: TenantId,
-    zone: Option<Arc<str>>,
-    now_us: i64,
-    timeout: Duration,
-    /// The join keys that every node collects in full.
-    keys: Vec<usize>,
-    #[serde(default)]
-    caches_as_mart: bool,
-}
-
-impl Ticket {
-    pub fn new(planner: &Planner, id: Uuid, keys: Vec<usize>) -> Self {
-        let scope = &planner.scope;
-        Self {
-            id,
-            build: build(),
-            tenant: scope.tenant,
-            zone: scope.session_settings.zone.clone(),
-            now_us: scope.overlay.now_us,
-            timeout: scope.options.timeout,
-            keys,
-            caches_as_mart: scope.overlay.caches_as_mart,
-        }
-    }
-
-    fn open(&self, resources: &Resources) -> Result<Planner, Error> {
-        if self.build != build() {
-            let message = format!("it runs {}, but the query requires {}", build(), self.build);
-            return Err(Error::new(ErrorCode::Unavailable, message));
-        }
-        let (zone, timeout, now_us) = (self.zone.clone(), Some(self.timeout), Some(self.now_us));
-        let session_settings = SessionSettings { zone, timeout, ..SessionSettings::default() };
-        let request = SessionRequest { session_settings, now_us, ..SessionRequest::default() };
-        let mut planner = Planner::open(resources, self.tenant, request)?;
-        if self.caches_as_mart {
-            planner.scope.overlay.caches_as_mart = true;
-            return Planner::of(&planner.scope);
-        }
-        Ok(planner)
-    }
-}
-
-/// Hashes and aggregate states are compatible only within one build.
-fn build() -> String {
-    let (version, engine) = (lakewright_proto::version!(), datafusion::DATAFUSION_VERSION);
-    let arch = std::env::consts::ARCH;
-    format!("version {version} with DataFusion {engine} and plan format {PLAN_FORMAT} on {arch}")
-}
+use crate::relations::resources::Resources;
 
 /// Returns the state of a query, which its first call creates.
 pub(super) fn join(resources: &Resources, ticket: &Ticket) -> Result<Arc<Running>, Error> {

@@ -22,7 +22,7 @@ use crate::execution::memory::budget::{DiskShare, Share, Shared};
 use crate::execution::memory::sorts::SortPool;
 use crate::execution::opaque::Opaque;
 use crate::execution::table::columns::MartSession;
-use crate::execution::table::scan::STORE_URL;
+use crate::execution::table::readers::STORE_URL;
 use crate::execution::{memory, physical_rules};
 use crate::planning::catalog::TenantCatalog;
 use crate::planning::{client, metrics};

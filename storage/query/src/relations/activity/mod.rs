@@ -8,6 +8,7 @@ mod entry;
 pub(crate) mod lake;
 mod peers;
 mod redact;
+mod reports;
 mod running;
 mod spool;
 #[cfg(test)]
@@ -36,7 +37,8 @@ use crate::execution::log;
 
 pub(crate) use entry::COLUMNS;
 pub use peers::{Peers, Reply, Request, Response, Target};
-pub use running::{Connected, ConnectionInfo, QueryInfo, QueryState, Statement};
+pub use reports::{ConnectionInfo, QueryInfo, QueryState};
+pub use running::{Connected, Statement};
 
 /// How long the further calls of a client that sends its token with each belong to one login.
 const LOGIN_LASTS: Duration = Duration::from_secs(3_600);

@@ -12,7 +12,7 @@ use tokio::runtime::{Handle, RuntimeFlavor};
 use uuid::Uuid;
 
 use super::Activity;
-use super::running::{ConnectionInfo, QueryInfo};
+use super::reports::{ConnectionInfo, QueryInfo};
 use crate::execution::log;
 
 /// A node's pending response. It makes progress without being polled.

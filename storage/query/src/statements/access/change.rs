@@ -1,6 +1,7 @@
 //! Applies statements to a copy of a tenant's access rules.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use lakewright_catalog::command::Revocation;
@@ -13,18 +14,16 @@ use lakewright_catalog::records::{
 use lakewright_metrics::SCHEMA as METRICS;
 use lakewright_proto::{Error, ErrorCode, Feature, Layer, invalid, quote, reasons};
 
-use super::effects::void_policies;
-use super::report::keywords;
-use super::statement::{AccessStatement, PolicyEdit, Step, Target};
+use super::statement::{AccessStatement, PolicyEdit, Step, Target, keywords};
 use crate::planning::access::binding::{self, unknown_roles};
 use crate::planning::metrics;
 use crate::planning::planner::Planner;
 use crate::relations::access::privileges::{EVERYONE, OTHER_ROLES, is_reserved, is_role};
-use crate::relations::access::{Address, is_open, is_raw};
+use crate::relations::access::{Address, Rights, is_open, is_raw};
 use crate::relations::scope::{SEARCH, Scope};
 use crate::relations::views;
 use crate::statements::listing;
-use crate::statements::views::statement::ViewName;
+use crate::statements::syntax::ViewName;
 
 /// Maximum size of a tenant's rules, which one catalog command carries.
 const MAX_RULES_BYTES: usize = 2 << 20;
@@ -506,4 +505,25 @@ impl<'a> Editor<'a> {
             None => Ok(()),
         }
     }
+}
+
+/// Returns a notice for each new policy that names a grantee who reads all rows anyway.
+pub(super) fn void_policies(old: &AccessRules, new: &AccessRules) -> Vec<String> {
+    let (shared, mut notices) = (Arc::new(new.clone()), Vec::new());
+    for (table, own) in new.row_security.iter().filter(|(_, own)| own.is_enabled) {
+        let (schema, relation) = table.split_once('.').unwrap_or_default();
+        let reads_all =
+            |to: &Grantee| Rights::of(Arc::clone(&shared), to).policies(schema, relation).is_none();
+        for (name, policy) in &own.policies {
+            let earlier = old.row_security.get(table).and_then(|own| own.policies.get(name));
+            let is_new = earlier != Some(policy) && !policy.condition.eq_ignore_ascii_case("true");
+            if is_new && policy.to.iter().any(reads_all) {
+                notices.push(format!(
+                    "{} does not limit those to whom BYPASSRLS or another policy gives all rows",
+                    policy_title(table, name)
+                ));
+            }
+        }
+    }
+    notices
 }

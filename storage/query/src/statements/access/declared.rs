@@ -17,7 +17,7 @@ use super::statement::{Step, Target};
 use crate::planning::access::binding::{bind_policy, fault};
 use crate::planning::planner::Planner;
 use crate::relations::access::Address;
-use crate::statements::views::statement::ViewName;
+use crate::statements::syntax::ViewName;
 
 fn about<T>(what: &str, name: &str, result: Result<T, Error>) -> Result<T, Error> {
     result.map_err(|e| Error { message: format!("{what} {name}: {}", e.message), ..e })

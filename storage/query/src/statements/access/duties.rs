@@ -9,7 +9,7 @@ use lakewright_catalog::records::Privilege;
 use lakewright_metrics::SCHEMA as METRICS;
 use lakewright_proto::{Error, Layer, boxed, quote};
 
-use super::report::keywords;
+use super::statement::keywords;
 use crate::execution::failure::query_error;
 use crate::planning::access::applied::{self, TableAccess};
 use crate::planning::access::guarded;

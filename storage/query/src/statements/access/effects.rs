@@ -9,14 +9,12 @@ use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
 use lakewright_catalog::reads::users;
-use lakewright_catalog::records::{
-    AccessRules, Grantee, Privilege, Role, Securable, Status, User, policy_title,
-};
+use lakewright_catalog::records::{AccessRules, Grantee, Privilege, Role, Securable, Status, User};
 use lakewright_metrics::SCHEMA as METRICS;
 use lakewright_proto::{Error, ErrorCode, Layer, quote};
 
 use super::change;
-use super::report::keywords;
+use super::statement::keywords;
 use crate::planning::access::applied::{self, TableAccess};
 use crate::planning::planner::Planner;
 use crate::relations::access::privileges::lacking;
@@ -359,27 +357,6 @@ fn differences(old: &Reading, new: &Reading) -> Vec<(String, String)> {
         }
     }
     all
-}
-
-/// Returns a notice for each new policy that names a grantee who reads all rows anyway.
-pub(super) fn void_policies(old: &AccessRules, new: &AccessRules) -> Vec<String> {
-    let (shared, mut notices) = (Arc::new(new.clone()), Vec::new());
-    for (table, own) in new.row_security.iter().filter(|(_, own)| own.is_enabled) {
-        let (schema, relation) = table.split_once('.').unwrap_or_default();
-        let reads_all =
-            |to: &Grantee| Rights::of(Arc::clone(&shared), to).policies(schema, relation).is_none();
-        for (name, policy) in &own.policies {
-            let earlier = old.row_security.get(table).and_then(|own| own.policies.get(name));
-            let is_new = earlier != Some(policy) && !policy.condition.eq_ignore_ascii_case("true");
-            if is_new && policy.to.iter().any(reads_all) {
-                notices.push(format!(
-                    "{} does not limit those to whom BYPASSRLS or another policy gives all rows",
-                    policy_title(table, name)
-                ));
-            }
-        }
-    }
-    notices
 }
 
 /// Describes who gains and who loses what under new rules.

@@ -8,21 +8,16 @@ use lakewright_catalog::keyspace::{TenantRules, Users};
 use lakewright_catalog::records::{Grant, Grantee, Privilege, Securable};
 use lakewright_proto::{Error, ErrorCode, quote};
 
+use super::statement::keywords;
 use super::{change, duties};
 use crate::planning::access::applied::{self, TableAccess, kind};
 use crate::planning::access::guarded;
 use crate::planning::marts::columns::{self, Role};
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
-use crate::relations::access::privileges::PRIVILEGES;
 use crate::relations::access::{Rights, is_open, is_raw};
 use crate::relations::passport::Passport;
 use crate::relations::scope::Scope;
-
-pub(super) fn keywords(privileges: &[Privilege]) -> String {
-    let own = PRIVILEGES.iter().filter(|(_, privilege)| privileges.contains(privilege));
-    Vec::from_iter(own.map(|(word, _)| *word)).join(", ")
-}
 
 fn name(name: &str) -> String {
     match name.starts_with(|c: char| c.is_ascii_lowercase())

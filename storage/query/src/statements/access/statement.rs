@@ -7,8 +7,7 @@ use lakewright_sql::statement::Sql;
 
 use crate::relations::access::privileges::PRIVILEGES;
 use crate::relations::views::tokens::is_keyword;
-use crate::statements::syntax::{self, Syntax};
-use crate::statements::views::statement::ViewName;
+use crate::statements::syntax::{self, Syntax, ViewName};
 
 /// The objects of `GRANT` or `REVOKE`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -299,4 +298,9 @@ fn policy(t: &mut Syntax<'_, '_>, tag: &str) -> Result<Step, Error> {
         }
     };
     Ok(Step::Policy { table, name, edit })
+}
+
+pub(super) fn keywords(privileges: &[Privilege]) -> String {
+    let own = PRIVILEGES.iter().filter(|(_, privilege)| privileges.contains(privilege));
+    Vec::from_iter(own.map(|(word, _)| *word)).join(", ")
 }

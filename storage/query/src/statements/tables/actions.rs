@@ -24,7 +24,7 @@ use crate::relations::tables::definition::ReferentialAction;
 use crate::relations::tables::files::batch_of;
 use crate::relations::tables::rows::Rows;
 use crate::relations::views::{Heading, Views, invalid};
-use crate::statements::views::statement::ViewName;
+use crate::statements::syntax::ViewName;
 
 /// Maximum changes of referenced tables that one statement causes, such as levels of a hierarchy.
 const MAX_ROUNDS: usize = 1_000;

@@ -10,9 +10,8 @@ use parking_lot::Mutex;
 
 use super::constants::Value;
 use super::grammar;
-use crate::relations::tables::Batches;
-use crate::relations::tables::SavedTable;
-use crate::statements::views::statement::ViewName;
+use crate::relations::tables::{Batches, SavedTable};
+use crate::statements::syntax::ViewName;
 
 /// A statement that changes rows.
 #[derive(Clone)]

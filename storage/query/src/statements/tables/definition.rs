@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 
 use super::sequences::parse::{Generation, IdentityChange};
 use crate::relations::tables::definition::{Constraint, ConstraintOptions, Index, OnCommit};
-use crate::statements::views::statement::{CreateView, ViewName};
+use crate::statements::syntax::ViewName;
+use crate::statements::views::statement::CreateView;
 
 /// A change that `ALTER TABLE` or `DROP TABLE` makes to a Silver table.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -19,9 +19,10 @@ use crate::relations::tables::rows::Rows;
 use crate::relations::tables::sequences::same_schema;
 use crate::relations::views::names::{TEMPORARY, is_builtin, key};
 use crate::relations::views::{SavedRelation, SavedView, Views, invalid};
+use crate::statements::syntax::ViewName;
 use crate::statements::views::check;
 use crate::statements::views::edit::{self, Author};
-use crate::statements::views::statement::{CreateView, DropViews, ViewName, ViewStatement};
+use crate::statements::views::statement::{CreateView, DropViews, ViewStatement};
 
 /// The suffix of the name that dbt gives to a model while it replaces it.
 const BACKUP: &str = "__dbt_backup";

@@ -12,7 +12,7 @@ use crate::relations::scope::Scope;
 use crate::relations::tables::origins::Supply;
 use crate::relations::tables::rows::Rows;
 use crate::relations::views::{Heading, SavedRelation, Views};
-use crate::statements::views::records::Footprint;
+use crate::statements::views::check::Footprint;
 
 impl Execution<'_> {
     /// Adds the new names of a table's columns to the origins of their uncommitted copies. A table

@@ -24,7 +24,7 @@ use super::change::{
 use super::constants::Value;
 use crate::execution::failure::query_error;
 use crate::relations::names::normalized;
-use crate::statements::views::statement::ViewName;
+use crate::statements::syntax::ViewName;
 
 type Parsed<T> = Result<T, ParserError>;
 

@@ -14,7 +14,7 @@ use crate::relations::tables::definition::{Constraint, Index, IndexPart};
 use crate::relations::tables::listing::free_name;
 use crate::relations::tables::sequences::same_schema;
 use crate::relations::views::SavedRelation;
-use crate::statements::views::statement::ViewName;
+use crate::statements::syntax::ViewName;
 
 /// Returns the name that PostgreSQL would choose, or that of the same index.
 fn default_name(view: &SavedRelation, key: &str, index: &Index) -> String {

@@ -20,7 +20,7 @@ use crate::relations::tables::Batches;
 use crate::relations::tables::files::{batch_of, failed};
 use crate::relations::views::invalid;
 use crate::relations::views::names::{TEMPORARY, key};
-use crate::statements::views::statement::ViewName;
+use crate::statements::syntax::ViewName;
 
 /// Rows that are decoded at a time. A small message can encode many values.
 const SLICE_ROWS: usize = 8_192;

@@ -31,7 +31,8 @@ use crate::relations::tables::rows::Rows;
 use crate::relations::tables::scan::ADDRESS;
 use crate::relations::views::names::{TEMPORARY, key};
 use crate::relations::views::{SavedRelation, SavedView, invalid};
-use crate::statements::views::statement::{CreateView, ViewName};
+use crate::statements::syntax::ViewName;
+use crate::statements::views::statement::CreateView;
 use crate::statements::views::{check, edit};
 
 /// The outcome of one part of a statement.

@@ -12,9 +12,9 @@ use super::ingest::Ingest;
 use super::sequences::parse::{self as sequences, SequenceStatement};
 use crate::relations::tables::Batches;
 use crate::statements::access::statement::AccessStatement;
-use crate::statements::syntax::{self, Syntax};
+use crate::statements::syntax::{self, Syntax, ViewName};
 use crate::statements::views::statement::{
-    CreateView, DropViews, ViewName, ViewStatement, check_length, dropped, view,
+    CreateView, DropViews, ViewStatement, check_length, dropped, view,
 };
 
 /// The first words of the statements that change neither rows nor storage.

@@ -20,7 +20,7 @@ use crate::relations::tables::definition::{
 use crate::relations::tables::listing::free_name;
 use crate::relations::tables::rows::Rows;
 use crate::relations::views::{SavedRelation, Views, invalid};
-use crate::statements::views::statement::ViewName;
+use crate::statements::syntax::ViewName;
 
 /// Fails if a foreign key has lost the constraint that it referenced before.
 pub(super) fn require_targets(before: &Views, after: &Views) -> Result<(), Error> {

@@ -8,6 +8,7 @@ use datafusion::sql::parser::Statement as DfStatement;
 use datafusion::sql::sqlparser::ast::Statement;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
+use lakewright_catalog::records::MaskSuccession;
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId, boxed};
 use lakewright_sql::rewrite::names::duplicates::shown_name;
 use lakewright_sql::statement::Sql;
@@ -16,7 +17,6 @@ use lakewright_storage::paths::validate_table;
 use lakewright_storage::table::evolve::{gains_places, widens};
 use lakewright_storage::table::schemas::gold_columns;
 
-use super::records::Footprint;
 use crate::execution::failure::query_error;
 use crate::planning::catalog;
 use crate::planning::client::ResultColumns;
@@ -421,4 +421,12 @@ fn check_counts(views: &Views) -> Result<(), Error> {
     };
     let message = format!("a tenant can have at most {limit}; drop those that are unused");
     Err(Error::new(ErrorCode::ResourceExhausted, message))
+}
+
+/// What a transaction does to tables, beyond the differences between their definitions.
+#[derive(Clone, Default)]
+pub(crate) struct Footprint {
+    /// The keys of the tables whose rows it was checked against.
+    pub tables: BTreeSet<String>,
+    pub masks: MaskSuccession,
 }

@@ -4,23 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lakewright_catalog::command::RecordChange;
-use lakewright_catalog::records::{MaskSuccession, TableRecord};
+use lakewright_catalog::records::TableRecord;
 use lakewright_proto::{Error, ErrorCode, TableId};
 
-use super::check::ViewChange;
+use super::check::{Footprint, ViewChange};
 use crate::relations::tables::records::Record;
 use crate::relations::views::{SavedRelation, Views, invalid};
 
 /// Maximum size of the changed definitions, which must fit in one catalog command.
 const MAX_CHANGED_BYTES: usize = 3 << 20;
-
-/// What a transaction does to tables, beyond the differences between their definitions.
-#[derive(Clone, Default)]
-pub(crate) struct Footprint {
-    /// The keys of the tables whose rows it was checked against.
-    pub tables: BTreeSet<String>,
-    pub masks: MaskSuccession,
-}
 
 impl ViewChange {
     /// Returns a change that stores definitions in another form, and so drops and builds nothing.

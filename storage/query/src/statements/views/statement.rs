@@ -5,39 +5,10 @@ use lakewright_sql::statement::Sql;
 
 use crate::relations::views::invalid;
 use crate::statements::access::statement::AccessStatement;
-use crate::statements::syntax::{self, Syntax};
+use crate::statements::syntax::{self, Syntax, ViewName};
 
 /// Maximum length of a statement in bytes.
 const MAX_VIEW_SQL: usize = 60 << 10;
-
-/// A view's name as written, with its optional catalog and schema.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ViewName(pub Vec<String>);
-
-impl ViewName {
-    /// Returns the schema, if one was written, and the unqualified name.
-    pub(crate) fn split(&self, catalog: &str) -> Result<(Option<&str>, &str), Error> {
-        match self.0.as_slice() {
-            [name] => Ok((None, name.as_str())),
-            [schema, name] => Ok((Some(schema.as_str()), name.as_str())),
-            [own, schema, name] if own == catalog => Ok((Some(schema.as_str()), name.as_str())),
-            parts => Err(invalid(format!("{} is not in database {catalog}", parts.join(".")))),
-        }
-    }
-
-    /// Returns the unqualified name, or an error if it is not in the catalog's `gold` schema.
-    pub fn in_gold(&self, catalog: &str) -> Result<&str, Error> {
-        match self.0.as_slice() {
-            [name] => Ok(name),
-            [schema, name] if schema == "gold" => Ok(name),
-            [own, schema, name] if own == catalog && schema == "gold" => Ok(name),
-            parts => Err(invalid(format!(
-                "views belong to schema {catalog}.gold, so {} cannot be one",
-                parts.join(".")
-            ))),
-        }
-    }
-}
 
 /// `CREATE [OR REPLACE] [MATERIALIZED] VIEW`.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -23,8 +23,7 @@ use datafusion::logical_expr::{
     BinaryExpr, Cast, Expr, ExprSchemable as _, Operator, ScalarUDF, cast, lit,
 };
 
-use super::expressions::string_literal;
-use super::quoted::UNIFORM;
+use super::expressions::{UNIFORM, string_literal};
 use crate::functions::casts::{self, written::Written};
 use crate::functions::time::zones::ADD_IN_ZONE;
 use crate::scalar::{Fails, ResultType, RowValues, Scalar};

@@ -5,7 +5,7 @@ use chrono::{Month, NaiveDate, Weekday};
 use lakewright_proto::time::DAY_US;
 
 use crate::functions::time::clock::days;
-use crate::functions::time::zones::Zone;
+use crate::functions::time::zone::Zone;
 
 const HOUR: i64 = DAY_US / 24;
 

@@ -13,7 +13,8 @@ use datafusion::sql::sqlparser::ast::{
 };
 
 use crate::functions::forms::{arguments, from_template, literal, text};
-use crate::rewrite::precedence::{call, take_expr};
+use crate::rewrite::precedence::call;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::visit_expressions_mut;
 
 /// Rewrites the expressions of a statement.

@@ -11,7 +11,8 @@ use datafusion::sql::sqlparser::ast::{
 };
 
 use crate::functions::forms::{arguments, from_template, literal, text};
-use crate::rewrite::precedence::{call, take_expr};
+use crate::rewrite::precedence::call;
+use crate::rewrite::syntax::take_expr;
 
 /// Returns the replacement for an expression whose operands are already rewritten.
 pub(in crate::functions) fn rewrite(expr: &mut Expr) -> Option<Expr> {

@@ -16,7 +16,7 @@ use datafusion::sql::sqlparser::ast::{
     VisitorMut,
 };
 
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::Walk as _;
 
 /// Adds the column aliases to a statement.

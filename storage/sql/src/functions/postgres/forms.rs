@@ -25,7 +25,7 @@ use lakewright_proto::quote;
 use super::among::AMONG;
 use crate::functions::forms::{arguments, from_template, literal, text};
 use crate::functions::rows::by_row;
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 use crate::scalar::{Fails, ResultType, Scalar};
 use crate::walk::Walk as _;
 

@@ -14,7 +14,7 @@ use datafusion::logical_expr::{
 };
 
 use crate::functions::casts::{checked, convert, from_micros};
-use crate::functions::time::between::timestamp_out_of_range;
+use crate::functions::time::clock::timestamp_out_of_range;
 use crate::scalar::over_columns;
 
 /// Replaces DataFusion's `to_timestamp`.

@@ -36,8 +36,9 @@ use parking_lot::RwLock;
 
 use super::casts::convert;
 use super::spans::INTERVAL;
-use super::time::between::{as_time, timestamp_out_of_range};
-use super::time::zones::Zone;
+use super::time::between::as_time;
+use super::time::clock::timestamp_out_of_range;
+use super::time::zone::Zone;
 use crate::scalar::{RowValues, over_columns};
 
 type Times = PrimitiveArray<TimestampMicrosecondType>;

@@ -22,9 +22,11 @@ use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
 use crate::functions::forms::{arguments, column, literal, text};
-use crate::rewrite::precedence::{call, take_expr};
-use crate::rewrite::relations::series::{VALUE, classify_args, is_series, value_alias};
+use crate::rewrite::precedence::call;
+use crate::rewrite::relations::series::{classify_args, is_series, value_alias};
+use crate::rewrite::relations::tables::VALUE;
 use crate::rewrite::relations::{has_natural_join, table_alias, using_columns};
+use crate::rewrite::syntax::take_expr;
 use crate::walk::{Walk as _, visit_expressions};
 
 /// Rewrites series so that DataFusion can plan them. Returns whether an alias stands for the

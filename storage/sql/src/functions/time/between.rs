@@ -14,13 +14,12 @@ use arrow_buffer::IntervalMonthDayNano;
 use arrow_schema::{DataType, IntervalUnit, TimeUnit};
 use chrono::{Datelike as _, NaiveDate};
 use datafusion::common::{exec_datafusion_err, plan_err};
-use datafusion::error::{DataFusionError, Result as DfResult};
+use datafusion::error::Result as DfResult;
 use lakewright_proto::time::DAY_US;
 
-use super::clock::{Unit, date, month_end};
-use super::microseconds::is_text;
+use super::clock::{Unit, date, month_end, timestamp_out_of_range};
 use super::zones::{LOCAL_TIMESTAMP, to_local_times};
-use crate::scalar::{Fails, ResultType, RowStrings, RowValues, Scalar};
+use crate::scalar::{Fails, ResultType, RowStrings, RowValues, Scalar, is_text};
 
 /// Returns the timestamp difference functions.
 pub(crate) fn functions() -> [Scalar; 4] {
@@ -112,10 +111,6 @@ fn count_units(
         count(part, from, to).map(Some).ok_or_else(timestamp_out_of_range)
     };
     Ok(Arc::new((0..rows).map(at).collect::<DfResult<Int64Array>>()?))
-}
-
-pub(crate) fn timestamp_out_of_range() -> DataFusionError {
-    exec_datafusion_err!("timestamp out of range")
 }
 
 /// Parses the unit argument of each row.

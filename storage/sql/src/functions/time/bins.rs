@@ -19,12 +19,11 @@ use datafusion::logical_expr::{
 };
 use lakewright_proto::time::DAY_US;
 
-use super::between::{as_time, timestamp_out_of_range};
-use super::clock::{date, days, shift_months};
-use super::microseconds::is_text;
-use super::zones::Zone;
+use super::between::as_time;
+use super::clock::{date, days, shift_months, timestamp_out_of_range};
+use super::zone::Zone;
 use crate::functions::spans::INTERVAL;
-use crate::scalar::{RowValues, over_columns};
+use crate::scalar::{RowValues, is_text, over_columns};
 
 /// Returns the replacement for DataFusion's `date_bin`.
 pub(crate) fn date_bin() -> ScalarUDF {

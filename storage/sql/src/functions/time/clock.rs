@@ -3,6 +3,8 @@
 
 use arrow_buffer::IntervalMonthDayNano;
 use chrono::{Datelike as _, Months, NaiveDate};
+use datafusion::common::exec_datafusion_err;
+use datafusion::error::DataFusionError;
 use lakewright_proto::time::DAY_US;
 
 /// Days from the start of the common era to the Unix epoch.
@@ -97,6 +99,10 @@ pub(crate) fn add_interval(at: i64, by: IntervalMonthDayNano) -> Option<i64> {
     }
     let day = day.checked_add(by.days.into())?;
     day.checked_mul(DAY_US)?.checked_add(at.rem_euclid(DAY_US))?.checked_add(by.nanoseconds / 1_000)
+}
+
+pub(crate) fn timestamp_out_of_range() -> DataFusionError {
+    exec_datafusion_err!("timestamp out of range")
 }
 
 #[cfg(test)]

@@ -19,13 +19,13 @@ use datafusion::logical_expr::{
 };
 use lakewright_proto::time::DAY_US;
 
-use super::between::{timestamp_out_of_range, units};
-use super::clock::{Unit, days};
-use super::zones::Zone;
+use super::between::units;
+use super::clock::{Unit, days, timestamp_out_of_range};
+use super::zone::Zone;
 use crate::functions::casts::{from_micros, micros};
 use crate::functions::spans::INTERVAL;
 use crate::rewrite::precedence::WHOLE_SECONDS;
-use crate::scalar::{RowValues, over_columns};
+use crate::scalar::{RowValues, is_text, over_columns};
 
 const MICROS: DataType = DataType::Timestamp(TimeUnit::Microsecond, None);
 
@@ -203,10 +203,6 @@ impl ScalarUDFImpl for DateTrunc {
     fn output_ordering(&self, inputs: &[ExprProperties]) -> DfResult<SortProperties> {
         self.inner.output_ordering(inputs)
     }
-}
-
-pub(crate) fn is_text(t: &DataType) -> bool {
-    matches!(t, DataType::Utf8 | DataType::LargeUtf8 | DataType::Utf8View)
 }
 
 fn truncate(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {

@@ -9,4 +9,5 @@ pub(crate) mod midnight;
 pub(crate) mod parts;
 pub(crate) mod shifted;
 pub(crate) mod texts;
+pub(crate) mod zone;
 pub(crate) mod zones;

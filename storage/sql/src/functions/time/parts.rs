@@ -22,10 +22,9 @@ use datafusion::logical_expr::{
 };
 use lakewright_proto::time::DAY_US;
 
-use super::microseconds::is_text;
 use super::zones::{LOCAL_TIMESTAMP, to_local_times};
 use crate::functions::spans::INTERVAL;
-use crate::scalar::over_columns;
+use crate::scalar::{is_text, over_columns};
 
 const SECOND: i64 = 1_000_000;
 /// The Julian day of 1970-01-01.

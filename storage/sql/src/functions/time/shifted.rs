@@ -14,12 +14,12 @@ use datafusion::common::plan_err;
 use datafusion::error::Result as DfResult;
 use lakewright_proto::time::DAY_US;
 
-use super::between::{as_time, timestamp_out_of_range, units};
-use super::clock::{Unit, date, day, days, month_end, shift_months};
-use super::microseconds::is_text;
-use super::zones::{Zone, to_local_times};
+use super::between::{as_time, units};
+use super::clock::{Unit, date, day, days, month_end, shift_months, timestamp_out_of_range};
+use super::zone::Zone;
+use super::zones::to_local_times;
 use crate::functions::spans::{number, round_to_integers};
-use crate::scalar::{Fails, ResultType, RowValues, Scalar};
+use crate::scalar::{Fails, ResultType, RowValues, Scalar, is_text};
 
 type Times = PrimitiveArray<TimestampMicrosecondType>;
 

@@ -28,9 +28,9 @@ use lakewright_proto::time::DAY_US;
 
 use super::casts::{from_micros, micros};
 use super::spans::INTERVAL;
-use super::time::microseconds::is_text;
-use super::time::zones::{LOCAL_TIMESTAMP, Zone};
-use crate::scalar::{RowStrings, RowValues, over_columns};
+use super::time::zone::Zone;
+use super::time::zones::LOCAL_TIMESTAMP;
+use crate::scalar::{RowStrings, RowValues, is_text, over_columns};
 use times::TimeFields;
 
 /// Returns the replacement for DataFusion's `to_char`.

@@ -9,7 +9,7 @@ use chrono::{Datelike as _, NaiveDate};
 use lakewright_proto::time::DAY_US;
 
 use crate::functions::time::clock::{self};
-use crate::functions::time::zones::Zone;
+use crate::functions::time::zone::Zone;
 
 /// Maximum pattern length in bytes.
 const MAX_PATTERN_BYTES: usize = 255;

@@ -18,7 +18,8 @@ use datafusion::sql::sqlparser::ast::{
 };
 
 use super::columns::{default_name, has_single_table};
-use crate::rewrite::precedence::{call, take_expr};
+use crate::rewrite::precedence::call;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::{Walk as _, visit_expressions_mut};
 
 static AGGREGATES: LazyLock<HashSet<String>> = LazyLock::new(|| {

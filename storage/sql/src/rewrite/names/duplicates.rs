@@ -14,7 +14,7 @@ use datafusion::sql::sqlparser::ast::{
     Expr, Ident, Select, SelectItem, SetExpr, Statement, VisitorMut,
 };
 
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::Walk as _;
 
 /// Followed by the column's position.

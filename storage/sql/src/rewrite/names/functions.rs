@@ -15,7 +15,7 @@ use datafusion::sql::sqlparser::ast::{
     FunctionArguments, Ident, ObjectName, Value,
 };
 
-use crate::rewrite::precedence::take_expr;
+use crate::rewrite::syntax::take_expr;
 
 /// Pattern keywords and their `strftime` equivalents. Each must precede any keyword that is its
 /// prefix.

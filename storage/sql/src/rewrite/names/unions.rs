@@ -16,8 +16,8 @@ use datafusion::sql::sqlparser::ast::{
 };
 
 use super::columns::{default_name, has_single_table};
-use crate::rewrite::precedence::take_expr;
 use crate::rewrite::relations::folded;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::Walk as _;
 
 /// Aliases the columns of each branch.

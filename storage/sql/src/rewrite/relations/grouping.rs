@@ -11,31 +11,10 @@ use datafusion::sql::sqlparser::ast::{
     Expr, GroupByExpr, Query, Select, SelectItem, SelectItemQualifiedWildcardKind, Visitor,
 };
 
-use super::namespace::{Namespace, last_name};
-use super::syntax::folded;
+use super::namespace::{Namespace, Reference};
+use super::syntax::{folded, last_name};
 use crate::rewrite::names::aggregates::is_aggregate;
 use crate::walk::Walk as _;
-
-/// A column as written: an optional table, and a name unless it is a wildcard.
-pub(super) struct Reference(Option<String>, Option<String>);
-
-impl Reference {
-    fn of(expr: &Expr) -> Option<Self> {
-        match expr {
-            Expr::Nested(inner) => Self::of(inner),
-            Expr::Identifier(name) => Some(Self(None, Some(folded(name)))),
-            Expr::CompoundIdentifier(parts) => {
-                Some(Self(parts.iter().nth_back(1).map(folded), parts.last().map(folded)))
-            }
-            _ => None,
-        }
-    }
-
-    pub(super) fn covers(&self, table: &str, column: &str) -> bool {
-        self.0.as_ref().is_none_or(|own| own == table)
-            && self.1.as_ref().is_none_or(|own| own == column)
-    }
-}
 
 /// Adds the columns that the grouping keys determine and the query uses.
 pub(super) fn complete(select: &mut Select, order: &[&Expr], scope: &Namespace) {

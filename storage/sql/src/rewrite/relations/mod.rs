@@ -8,7 +8,7 @@ pub(crate) mod series;
 pub(crate) mod shadowing;
 mod spelling;
 mod syntax;
-mod tables;
+pub(crate) mod tables;
 pub(crate) mod using;
 mod widths;
 

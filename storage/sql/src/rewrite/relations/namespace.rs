@@ -9,8 +9,7 @@ use datafusion::sql::sqlparser::ast::{
     SelectItemQualifiedWildcardKind, TableAlias, Value, WildcardAdditionalOptions,
 };
 
-use super::grouping::Reference;
-use super::syntax::{Side, folded, quoted};
+use super::syntax::{Side, folded, last_name, quoted};
 use super::widths::Width;
 use crate::rewrite::names::star::is_extra;
 use crate::rewrite::precedence::call;
@@ -348,10 +347,6 @@ fn wildcard(
     )
 }
 
-pub(super) fn last_name(name: &ObjectName) -> String {
-    name.0.last().and_then(|part| part.as_ident()).map(folded).unwrap_or_default()
-}
-
 /// Returns the names in a wildcard's EXCLUDE and EXCEPT lists.
 pub(super) fn excluded(options: &WildcardAdditionalOptions) -> Vec<String> {
     let mut names = match &options.opt_exclude {
@@ -364,4 +359,25 @@ pub(super) fn excluded(options: &WildcardAdditionalOptions) -> Vec<String> {
         names.extend(except.additional_elements.iter().map(folded));
     }
     names
+}
+
+/// A column as written: an optional table, and a name unless it is a wildcard.
+pub(super) struct Reference(pub Option<String>, pub Option<String>);
+
+impl Reference {
+    pub(super) fn of(expr: &Expr) -> Option<Self> {
+        match expr {
+            Expr::Nested(inner) => Self::of(inner),
+            Expr::Identifier(name) => Some(Self(None, Some(folded(name)))),
+            Expr::CompoundIdentifier(parts) => {
+                Some(Self(parts.iter().nth_back(1).map(folded), parts.last().map(folded)))
+            }
+            _ => None,
+        }
+    }
+
+    pub(super) fn covers(&self, table: &str, column: &str) -> bool {
+        self.0.as_ref().is_none_or(|own| own == table)
+            && self.1.as_ref().is_none_or(|own| own == column)
+    }
 }

@@ -4,8 +4,8 @@ use datafusion::sql::sqlparser::ast::{
     Expr, SelectItem, SelectItemQualifiedWildcardKind, TableFactor,
 };
 
-use super::namespace::{Columns, Namespace, excluded, last_name};
-use super::syntax::folded;
+use super::namespace::{Columns, Namespace, excluded};
+use super::syntax::{folded, last_name};
 use super::widths::Width;
 
 pub(super) fn function_columns(factor: &TableFactor) -> Columns {

@@ -13,9 +13,9 @@ use datafusion::sql::sqlparser::ast::{
     TableAliasColumnDef, TableFactor, VisitorMut,
 };
 
-use super::namespace::last_name;
-use super::syntax::{derived, joins_by_name, quoted, select_from, table_alias};
-use crate::rewrite::precedence::{call, take_expr};
+use super::syntax::{derived, joins_by_name, last_name, quoted, select_from, table_alias};
+use crate::rewrite::precedence::call;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::Walk as _;
 
 /// Rewrites these forms throughout a statement.

@@ -11,8 +11,7 @@ use datafusion::sql::sqlparser::ast::{
     Ident, ObjectName, Query, Statement, TableFactor, VisitorMut,
 };
 
-use super::namespace::last_name;
-use super::syntax::{folded, quoted, table_alias};
+use super::syntax::{folded, last_name, quoted, table_alias};
 use crate::walk::Walk as _;
 
 /// Gives nested WITH queries unique names.

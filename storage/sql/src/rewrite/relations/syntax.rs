@@ -4,12 +4,10 @@ use datafusion::common::internal_err;
 use datafusion::error::Result as DfResult;
 use datafusion::sql::sqlparser::ast::{
     Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, JoinConstraint,
-    JoinOperator, Query, SetExpr, TableAlias, TableFactor, TableWithJoins, Value,
+    JoinOperator, ObjectName, Query, SetExpr, TableAlias, TableFactor, TableWithJoins, Value,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
-
-use super::namespace::last_name;
 
 /// Folds an unquoted identifier to lower case.
 pub(crate) fn folded(name: &Ident) -> String {
@@ -147,4 +145,8 @@ pub(crate) fn literal(value: &Expr) -> Option<&str> {
         },
         _ => None,
     }
+}
+
+pub(super) fn last_name(name: &ObjectName) -> String {
+    name.0.last().and_then(|part| part.as_ident()).map(folded).unwrap_or_default()
 }

@@ -14,10 +14,9 @@ use datafusion::sql::sqlparser::ast::{
 use lakewright_proto::boxed;
 
 use super::grouping::ungrouped;
-use super::namespace::{Columns, Namespace, last_name};
-use super::series::VALUE;
+use super::namespace::{Columns, Namespace};
 use super::spelling::unfolded_names;
-use super::syntax::{alias_of, folded, joins_by_name, row_arguments};
+use super::syntax::{alias_of, folded, joins_by_name, last_name, row_arguments};
 use super::widths::Width;
 use crate::rewrite::names::star::Hidden;
 use crate::walk::columns::declared_type;
@@ -153,3 +152,6 @@ impl VisitorMut for Search {
         }
     }
 }
+
+/// The column of a series.
+pub(crate) const VALUE: &str = "value";

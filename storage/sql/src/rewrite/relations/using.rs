@@ -9,6 +9,8 @@
 //! After:  SELECT coalesce(a.id, b.id) AS id FROM a FULL JOIN b ON a.id = b.id
 //! ```
 
+pub(crate) mod aliases;
+
 use std::ops::ControlFlow;
 
 use datafusion::error::{DataFusionError, Result as DfResult};
@@ -19,15 +21,18 @@ use datafusion::sql::sqlparser::ast::{
     VisitorMut,
 };
 
-use super::namespace::{Columns, Namespace, last_name};
+use super::namespace::{Columns, Namespace};
 use super::outputs::{function_columns, output_columns};
 use super::syntax::{
-    Side, alias_of, constraint_of, folded, joins_by_name, quoted, row_arguments, table_alias,
+    Side, alias_of, constraint_of, folded, joins_by_name, last_name, quoted, row_arguments,
+    table_alias,
 };
 use super::tables::Tables;
 use super::{series, spelling};
-use crate::rewrite::precedence::{call, take_expr};
+use crate::rewrite::precedence::call;
+use crate::rewrite::syntax::take_expr;
 use crate::walk::Walk;
+use aliases::in_select;
 
 /// Rewrites a statement. `*` lists the keys of a join first, and a numeric key has the wider type
 /// of its columns.
@@ -152,7 +157,7 @@ impl<'a> Resolver<'a> {
             scope.extend(joined);
         }
         if self.pass == Pass::Series {
-            return self.within(&scope, |this| series::in_select(this, select, order, &scope));
+            return self.within(&scope, |this| in_select(this, select, order, &scope));
         }
         for item in &mut select.projection {
             spelling::fold_wildcard_names(item, &scope);

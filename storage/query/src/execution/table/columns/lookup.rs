@@ -32,7 +32,7 @@ use super::{CacheUser, name_bit};
 use crate::execution::log;
 use crate::execution::statistics::Estimate;
 use crate::execution::table::owner::Owner;
-use crate::execution::table::source::{lake_file, read_footer};
+use crate::execution::table::readers::{lake_file, read_footer};
 
 /// The most rows that a lookup may select in one file, and the values that it may have in any table.
 const MAX_MATCHES: usize = 1_024;

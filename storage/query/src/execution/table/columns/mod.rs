@@ -4,9 +4,8 @@
 //! A column is admitted by the second scan that reads it from a file. The first scan uses
 //! DataFusion's reader, so that work which reads data once takes no memory.
 
-mod batches;
 mod chunks;
-mod file_scan;
+mod decoder;
 pub(crate) mod lookup;
 pub(crate) mod rows;
 pub(crate) mod scan;

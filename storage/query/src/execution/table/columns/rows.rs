@@ -16,12 +16,12 @@ use object_store::path::Path;
 use parquet::arrow::async_reader::AsyncFileReader;
 
 use super::ColumnCache;
-use super::batches::decoder;
 use super::chunks::{ChunkId, Content, ScanKind};
+use super::decoder::decoder;
 use super::lookup::{Candidates, Lookup, arrow_footer, position_in};
+use super::scan::WIDE_ROW;
 use crate::execution::table::owner::Owner;
-use crate::execution::table::scan::WIDE_ROW;
-use crate::execution::table::source::lake_file;
+use crate::execution::table::readers::lake_file;
 
 /// Where a file has the columns of a reader.
 pub(crate) struct FileLayout {

@@ -1,6 +1,9 @@
 //! Scans a file through the column cache. It adapts, prunes, filters and projects as DataFusion's
 //! Parquet reader does, so each file of a scan can use either reader.
 
+mod batches;
+mod file_scan;
+
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
@@ -30,15 +33,13 @@ use lakewright_proto::TenantId;
 use parquet::arrow::arrow_reader::{ArrowReaderMetadata, ArrowReaderOptions};
 use parquet::file::metadata::ParquetMetaData;
 
-use super::batches::{Columns, OpenFile};
 use super::chunks::ScanKind;
-use super::file_scan::FileScan;
 use super::lookup::Candidates;
 use super::{CacheUser, ColumnCache, Names, name_bit};
 use crate::execution::kernels::accelerate;
 use crate::execution::table::owner::Owner;
-use crate::execution::table::scan::WIDE_ROW;
-use crate::execution::table::source::TopRows;
+use batches::{Columns, OpenFile};
+use file_scan::FileScan;
 
 /// One partition of a scan.
 pub(crate) struct CachedScan {
@@ -249,4 +250,14 @@ fn decoded_bytes(footer: &ArrowReaderMetadata, columns: &[usize]) -> f64 {
         }
     }
     bytes as f64
+}
+
+/// The bytes per row from which it pays to decode only the rows that pass a filter.
+pub(crate) const WIDE_ROW: f64 = 256.0;
+
+/// Describes the `ORDER BY … LIMIT` that reads a scan.
+#[derive(Clone, Copy)]
+pub(crate) struct TopRows {
+    /// Whether to read the newest rows first, because keys and times tend to grow.
+    pub is_descending: bool,
 }

@@ -8,7 +8,8 @@ use datafusion::sql::sqlparser::ast::{
     TableFunctionArgs,
 };
 use lakewright_sql::functions::forms::{arguments, from_template};
-use lakewright_sql::rewrite::precedence::{call, take_expr};
+use lakewright_sql::rewrite::precedence::call;
+use lakewright_sql::rewrite::syntax::take_expr;
 use lakewright_sql::walk::visit_expressions;
 
 use super::catalog_types::CatalogTypes;

@@ -6,7 +6,8 @@
 //! ```
 
 use datafusion::sql::sqlparser::ast::{BinaryOperator, Expr};
-use lakewright_sql::rewrite::precedence::{call, take_expr};
+use lakewright_sql::rewrite::precedence::call;
+use lakewright_sql::rewrite::syntax::take_expr;
 
 use super::as_call;
 use crate::relations::names::normalized;

@@ -28,9 +28,10 @@ use serde::{Deserialize, Serialize};
 use super::{Codec, Operator, invalid};
 use crate::execution::failure::external;
 use crate::execution::log;
-use crate::execution::table::scan::{STORE_URL, altered};
+use crate::execution::table::readers::{STORE_URL, lake_file};
+use crate::execution::table::scan::altered;
 use crate::execution::table::source::{
-    LakeSource, SplitRows, as_lake_scan, is_outside, lake_file, split_evenly,
+    LakeSource, SplitRows, as_lake_scan, is_outside, split_evenly,
 };
 use crate::planning::distributed::Plan;
 use crate::planning::distributed::operators::RemoteExec;

@@ -12,9 +12,9 @@ use super::{column, unsupported};
 use crate::relations::names::normalized;
 use crate::relations::tables::definition::OnCommit;
 use crate::relations::views::tokens::{is_keyword, offset};
-use crate::statements::syntax::Syntax;
+use crate::statements::syntax::{Syntax, ViewName};
 use crate::statements::tables::definition::{Columns, CreateTable, Included, Like};
-use crate::statements::views::statement::{CreateView, ViewName};
+use crate::statements::views::statement::CreateView;
 
 /// The options of `LIKE`. A table cannot have what the last four would copy.
 const LIKE_OPTIONS: [(&str, Option<Included>); 9] = [

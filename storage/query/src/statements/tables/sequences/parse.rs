@@ -8,10 +8,9 @@ use lakewright_proto::{Error, reasons};
 
 use crate::relations::tables::sequences::{Identity, IntegerType};
 use crate::relations::views::invalid;
-use crate::statements::syntax::Syntax;
+use crate::statements::syntax::{Syntax, ViewName};
 use crate::statements::tables::clauses::alter::owner;
 use crate::statements::tables::definition::Owner;
-use crate::statements::views::statement::ViewName;
 
 #[derive(Clone, Debug)]
 pub(crate) enum SequenceOption {

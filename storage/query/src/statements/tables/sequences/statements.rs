@@ -12,11 +12,11 @@ use crate::relations::tables::sequences::{
 };
 use crate::relations::views::names::{is_builtin, key};
 use crate::relations::views::{Views, invalid};
+use crate::statements::syntax::ViewName;
 use crate::statements::tables::CONSTRAINT_REASONS;
 use crate::statements::tables::columns::no_column;
 use crate::statements::tables::definition::Alteration;
 use crate::statements::tables::execute::{Execution, exists, read_only};
-use crate::statements::views::statement::ViewName;
 
 fn in_use(message: String) -> Error {
     invalid(message).because(CONSTRAINT_REASONS[4], &[])

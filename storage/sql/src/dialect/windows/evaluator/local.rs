@@ -13,8 +13,8 @@ use datafusion::logical_expr::{ExprSchemable as _, WindowFunctionDefinition};
 use serde::{Deserialize, Serialize};
 
 use crate::functions::casts::micros;
-use crate::functions::time::between::timestamp_out_of_range;
-use crate::functions::time::zones::Zone;
+use crate::functions::time::clock::timestamp_out_of_range;
+use crate::functions::time::zone::Zone;
 
 /// The offsets of a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

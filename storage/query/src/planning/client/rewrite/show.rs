@@ -8,8 +8,8 @@ use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 use lakewright_proto::quote;
 
-use super::identifiers::quoted;
-use super::rewrite::last;
+use super::last;
+use crate::planning::client::identifiers::quoted;
 use crate::relations::client::settings::setting;
 
 /// Returns the equivalent query, or `None` to leave the statement to DataFusion.

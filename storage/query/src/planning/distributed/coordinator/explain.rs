@@ -14,11 +14,11 @@ use datafusion_distributed::{
 };
 use futures::{FutureExt as _, StreamExt as _, stream};
 
-use super::coordinator::{self, Query};
-use super::errors::Failure;
-use super::stages::{Staged, reason};
+use super::{Query, is_forced};
 use crate::execution::failure::external;
 use crate::execution::physical_plan;
+use crate::planning::distributed::errors::Failure;
+use crate::planning::distributed::stages::{Staged, reason};
 
 /// A task whose rows were never requested sends no metrics.
 const METRICS_WAIT: Duration = Duration::from_secs(1);
@@ -73,7 +73,7 @@ fn summary(staged: &Staged) -> String {
 }
 
 fn stay_local(query: &Query, reason: &str) -> DfResult<SendableRecordBatchStream> {
-    match coordinator::is_forced(&query.planner.scope) {
+    match is_forced(&query.planner.scope) {
         true => append(query, &[("distribution", format!("runs on one node: {reason}"))]),
         false => query.start_local(),
     }

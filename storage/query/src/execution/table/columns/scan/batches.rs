@@ -11,15 +11,13 @@ use datafusion::physical_expr::PhysicalExprRef;
 use datafusion::physical_expr::utils::collect_columns;
 use datafusion_datasource::PartitionedFile;
 use futures::TryStreamExt as _;
-use parquet::arrow::arrow_reader::{ArrowReaderMetadata, RowSelection, RowSelectionPolicy};
-use parquet::arrow::async_reader::{AsyncFileReader, ParquetRecordBatchStream};
-use parquet::arrow::{ParquetRecordBatchStreamBuilder, ProjectionMask};
+use parquet::arrow::arrow_reader::ArrowReaderMetadata;
+use parquet::arrow::async_reader::AsyncFileReader;
 
-use super::chunks::{ChunkId, Content, ScanKind};
-use super::scan::CachedScan;
+use super::CachedScan;
+use crate::execution::table::columns::chunks::{ChunkId, Content, ScanKind};
+use crate::execution::table::columns::decoder::{Decoder, decoder};
 use crate::execution::table::owner::Owner;
-
-type Decoder = ParquetRecordBatchStream<Box<dyn AsyncFileReader>>;
 
 /// Some columns of a file.
 pub(super) struct Columns {
@@ -65,27 +63,6 @@ impl OpenFile {
             scan.readers.create_reader(scan.partition, self.file.clone(), None, &scan.metrics)?;
         decoder(reader, &self.footer, group, columns, batches, scan.cache.batch_rows)
     }
-}
-
-/// Returns a decoder of some columns of a row group, and of some of its batches of `size` rows.
-pub(super) fn decoder(
-    reader: Box<dyn AsyncFileReader>,
-    footer: &ArrowReaderMetadata,
-    group: usize,
-    columns: &[usize],
-    batches: &[usize],
-    size: usize,
-) -> DfResult<Decoder> {
-    let rows = footer.metadata().row_group(group).num_rows().max(0) as usize;
-    let ranges = batches.iter().map(|batch| batch * size..rows.min((batch + 1) * size));
-    let builder = ParquetRecordBatchStreamBuilder::new_with_metadata(reader, footer.clone())
-        .with_row_groups(vec![group])
-        .with_projection(ProjectionMask::roots(footer.parquet_schema(), columns.iter().copied()))
-        .with_row_selection(RowSelection::from_consecutive_ranges(ranges, rows))
-        // With selectors, every batch but the last is full, and skipped rows are not decoded.
-        .with_row_selection_policy(RowSelectionPolicy::Selectors)
-        .with_batch_size(size);
-    Ok(builder.build()?)
 }
 
 /// A reader of some batches and columns of a row group.
