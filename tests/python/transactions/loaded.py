@@ -33,6 +33,8 @@ class Load:
     beginning: "Load | None" = None
     # How its file spells the hour, if that is not left to chance.
     hour: str = ""
+    # How its file has spelled the hour.
+    spelling: str = ""
 
 
 class Loaded(Lifetime):
@@ -85,7 +87,7 @@ class Loaded(Lifetime):
 
     def command(self, load: Load, extra: str = "") -> list[str]:
         hour = self.rng.choice(HOURS) if self.is_keyed else HOURS[0]
-        hour = load.hour or hour
+        hour = load.spelling = load.hour or hour
         lines = "".join(f"{hour},{slot},{note},{amount}\n" for slot, note, amount in load.rows)
         path = self.node.source / f"{load.file}.csv"
         path.write_text("hour,slot,note,amount\n" + lines + extra)
@@ -316,7 +318,11 @@ class Loaded(Lifetime):
         self.changes += 1
         self.check()
         self.check_iceberg()
-        self.step_load()
+        # The pack is no longer named after the table, so `load` cannot widen the hour to text.
+        load = self.draw()
+        load.hour = self.in_effect()[-1].spelling
+        before = self.model()
+        self.check_counts(self.load(load), before)
         self.check()
         self.node.cli("apply", str(earlier))
         self.name, self.amount = names
