@@ -41,6 +41,15 @@ def test_no_token_is_used_twice_or_shown(node: Node, tmp_path: Path, kind: str) 
     assert not (tmp_path / "revoked").exists()
 
 
+def test_settings_that_keep_no_secret_are_tested_without_it(node: Node, tmp_path: Path) -> None:
+    config = script(tmp_path, rows=[("RECORD", {"id": "41"})]) | {"refresh_token": "token-0"}
+    Tenant(node, None, "singer", tap=TAP.name, config=config)
+    settings = json.dumps({"tap": TAP.name, "config": None})
+    done = node.cli("connect", "singer", "--name=app", "--config", settings, check=False)
+    assert "KeyError" in done.stdout + done.stderr
+    assert not (tmp_path / "token-0").exists()
+
+
 def test_streams_with_similar_names_get_separate_tables(node: Node, tmp_path: Path) -> None:
     names = ["Sales EU", "sales-eu", "sales.eu", "sales/eu"]
     tenant = Tenant(node, None, "singer", tap=TAP.name, config=script(tmp_path, streams=names))

@@ -4,6 +4,7 @@ import datetime
 import io
 import json
 import re
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import openpyxl
@@ -154,6 +155,16 @@ def test_the_preview_counts_the_keys_that_a_corrected_file_lacks(site: Site, tok
     assert outcome in words(submit(client, page, "", instead=earlier))
     assert outcome in words(submit(client, page, "load", replace_file=earlier))
     assert rows(site, token, 'SELECT sum("sum") FROM bills') == [(106,)]
+
+
+def test_a_load_form_that_is_sent_again_loads_once(site: Site, token: str) -> None:
+    client = site.http(token)
+    page = submit(client, upload(client, {"tolls.csv": spend(1, 1)}), "", mode="append")
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda _: submit(client, page, "load", mode="append"), range(3)))
+    assert "Inserted 2" in words(submit(client, page, "load", mode="append"))
+    assert rows(site, token, "SELECT count(*) FROM tolls") == [(2,)]
+    assert len(site.node.json("undo", "tolls", "--list", token=token)) == 1
 
 
 def test_an_ambiguity_offers_its_answers_as_buttons(site: Site, token: str) -> None:
