@@ -1,5 +1,7 @@
 """A load, or a folder's held or skipped file, takes the place of one earlier file."""
 
+import pytest
+
 from .doors import Doors
 from .folder import Folder, csv
 from .server import Server
@@ -57,6 +59,30 @@ def test_a_replacement_keeps_the_rows_of_a_copy_among_its_files(node: Server) ->
     items.load(files, "--replace-file", "feb.csv", "--reload")
     assert items.rows() == [(2, 1), (2, 1), (2, 7)]
     node.cli("table", "verify", "items", "--from-bronze")
+
+
+@pytest.mark.parametrize("rule", ["--key=id", "--mode=append", "--slice=file"])
+def test_a_replaced_file_stays_out_until_it_is_put_back(node: Server, rule: str) -> None:
+    items = Doors(node)
+    wrong = "id,n 11,1 12,1"
+    load(items, "feb.csv", wrong, rule)
+    load(items, "fix.csv", "id,n 11,5", "--replace-file", "feb.csv")
+    assert "another file has replaced it" in load(items, "feb.csv", wrong)
+    assert items.rows() == [(11, 5)]
+    load(items, "feb.csv", wrong, "--replace-file", "fix.csv")
+    assert items.rows() == [(11, 1), (12, 1)]
+    node.cli("table", "verify", "items", "--from-bronze")
+
+
+def test_a_folder_does_not_bring_back_a_replaced_file(node: Server) -> None:
+    items = Folder(node, "shop,n a,1 a,1")
+    items.read(w2="shop,n b,2 b,2")
+    items.fix("shop,n b,3", "--replace-file", "w2.csv")
+    items.read(w2="shop,n b,2 b,2")
+    assert items.text() == "a,1 a,1 b,3"
+    node.cli("connector", "reset", "folder")
+    items.read()
+    assert items.text() == "a,1 a,1 b,3"
 
 
 def test_a_skipped_file_follows_a_later_rule_with_its_columns(node: Server) -> None:

@@ -44,6 +44,8 @@ pub struct Delivered {
     pub is_withdrawn: bool,
     /// Whether a later delivery has withdrawn it.
     pub is_replaced: bool,
+    /// Whether that delivery has left the table's other files in effect.
+    pub is_corrected: bool,
     /// Set while it is held.
     pub question: Option<Question>,
 }
@@ -129,6 +131,16 @@ impl Ledger {
     /// Returns the deliveries that are in effect.
     pub fn files(&self) -> impl DoubleEndedIterator<Item = &Delivered> {
         self.files.iter().filter(|old| !old.is_withdrawn)
+    }
+
+    /// Returns the last file at a path if it has this content, and a file from elsewhere has taken its
+    /// place. Reading it again would bring back the rows that were corrected.
+    pub fn corrected(&self, path: &str, content: Option<u64>) -> Option<&Delivered> {
+        let is_same = |old: &Delivered| old.is_corrected && old.file.content == content;
+        if content.is_none() || !self.files.iter().any(is_same) {
+            return None;
+        }
+        self.files.iter().rfind(|old| old.has_path(path)).filter(|last| is_same(last))
     }
 
     /// Returns the records in effect at a location.

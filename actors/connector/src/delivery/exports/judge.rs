@@ -246,6 +246,11 @@ impl Judge<'_> {
         if let Some((_, old)) = unchanged.or(equal.next()) {
             return Some(Outcome::Copy(old.path.clone()));
         }
+        if self.slice == Slice::File
+            && let Some(old) = self.ledger.corrected(&first.path, first.content)
+        {
+            return Some(Outcome::Copy(old.path.clone()));
+        }
         let delivered: Option<Vec<&Delivered>> =
             parts.iter().map(|at| self.delivered(*at)).collect();
         if let Some(delivered) = delivered.filter(|_| first.manifest.is_none()) {
