@@ -11,7 +11,8 @@ use std::collections::HashMap;
 use lakewright_catalog::View;
 use lakewright_catalog::reads::lake::scopes::Feed;
 use lakewright_catalog::records::{
-    Connector, LoadedFile, MAX_DELIVERIES, Operation, OperationState, RecordSet, Rule, Table,
+    Connector, LoadedFile, MAX_DELIVERIES, Operation, OperationKind, OperationState, RecordSet,
+    Rule, Table,
 };
 use lakewright_connector::delivery::names::{uploaded_name, without_number};
 use lakewright_connector::delivery::{Choice, Delivered, Ledger, Policy, decide};
@@ -181,7 +182,10 @@ fn assemble(
     // A load describes its files when it commits.
     let (mut loads, mut loaded) = (HashMap::new(), HashMap::new());
     let in_effect = log.iter().filter(|of| of.state == OperationState::Committed);
-    let replaced = in_effect.fold(RecordSet::default(), |all, of| all.with(&of.boundary));
+    let add_boundary = |all: RecordSet, of: &Operation| all.with(&of.boundary);
+    let replaced = in_effect.clone().fold(RecordSet::default(), add_boundary);
+    let partial = in_effect.filter(|of| of.kind != OperationKind::Replace);
+    let corrected = partial.fold(RecordSet::default(), add_boundary);
     for load in log.into_iter().filter(|of| !of.files.is_empty()) {
         loads.extend(load.runs.iter().map(|run| (*run, load.id)));
         for file in load.files {
@@ -216,6 +220,7 @@ fn assemble(
         }
         let is_withdrawn = records.without(&withdrawn).is_empty();
         let is_replaced = is_withdrawn && records.without(&replaced).is_empty();
+        let is_corrected = is_replaced && records.without(&corrected) != records;
         let ids = Some((part.id(), part.run));
         let mut file = part.file;
         let start = latest.get(&(part.shard, file.name.clone()));
@@ -253,6 +258,7 @@ fn assemble(
             is_loaded,
             is_withdrawn,
             is_replaced,
+            is_corrected,
             question: part.question,
         });
     }
