@@ -12,6 +12,7 @@ from google.protobuf.descriptor import MethodDescriptor
 from google.protobuf.descriptor_pb2 import MethodOptions
 from google.protobuf.message import Message
 from google.protobuf.message_factory import GetMessageClass
+from grpc_status import rpc_status
 from lake import Node
 from two_tenants_test import SERVICE, files
 
@@ -39,6 +40,15 @@ def new_id() -> str:
 
 def message(name: str, /, **fields: Any) -> Message:
     return json_format.ParseDict(fields, GetMessageClass(methods()[name].input_type)())
+
+
+def remedies(error: grpc.Call) -> list[Any]:
+    """Returns the remedies of the clause with which an error ends."""
+    alert = methods()["ListAlerts"].output_type.fields_by_name["alerts"].message_type
+    advice = GetMessageClass(alert.fields_by_name["advice"].message_type)()
+    assert rpc_status.from_call(error).details[-1].Unpack(advice)
+    assert error.details().endswith(advice.clause)
+    return list(advice.remedies)
 
 
 class Api:

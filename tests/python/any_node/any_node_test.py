@@ -10,6 +10,7 @@ import adbc_driver_flightsql.dbapi as flight
 import psycopg
 import pyarrow as pa
 import pytest
+from admin_api.client import Api, remedies
 from cluster import Cluster
 from console_site import Client
 from exchange import Exchange
@@ -33,6 +34,14 @@ def links(pair: Cluster) -> Iterator[Cluster]:
     yield pair
     pair.proxy.tell("heal *")
     pair.ready(2)
+
+
+def test_the_leaders_refusal_has_its_remedy_on_another_node(pair: Cluster) -> None:
+    leader, node = pair.nodes
+    admin = (leader.data / "admin.token").read_text().strip()
+    with Api(node, admin) as api:
+        (remedy,) = remedies(api.refusal("DeletePlan", name="absent"))
+    assert remedy.command == "lakewright plan list"
 
 
 def test_a_lagging_node_reads_acknowledged_writes_and_revocations(links: Cluster) -> None:
