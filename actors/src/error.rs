@@ -106,3 +106,17 @@ impl From<SourceError> for WorkError {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use lakewright_catalog::Rejection;
+
+    use super::*;
+
+    #[test]
+    fn an_error_that_restarts_work_keeps_its_remedy() {
+        let paused = Rejection::PausedInCopy.error(&[&"connector", &"shop"]);
+        let shown = Error::from(WorkError::from(paused)).to_message().problem();
+        assert_eq!(shown, "connector shop is paused because this lake is a copy");
+    }
+}

@@ -20,6 +20,7 @@ FORBIDDEN = {
     "raw timestamp": r"\d{4}-\d\d-\d\dT\d\d:\d\d",
     "library error": r"(Arrow|Parser|Cast|Execution|External) error|DataFusion|Utf8|os error",
 }
+SHORT_ID = r"\b(?:[0-9a-f]{8}|[0-9a-f]{12})\b"
 MARTS = """marts:
   - {name: share, description: Share, sql: share.sql, grain: [n], columns: {n: Share}}
   - {name: slow_a, description: A, sql: count.sql, debounce_seconds: 3600}
@@ -98,6 +99,9 @@ def test_no_page_shows_text_for_a_terminal(site: Site, token: str, role: str) ->
         if not link.startswith("/help") and (match := re.search(pattern, text))
     ]
     assert not faults, "\n".join(faults)
+    for link, page in pages.items():
+        if link.startswith(("/runs", "/packs")):
+            assert not re.findall(SHORT_ID, visible(page)), link
 
 
 def test_the_cli_gets_a_command_and_the_console_a_button(

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from admin_api.client import Api
 from lake import Node, wait_until
 from outbound.company import issue_certificates, server_tls
 
@@ -120,7 +121,9 @@ def test_each_recipient_gets_what_they_may_read(shop: Shop, server: MailServer) 
         assert [row[0] for row in sheets["Rows"][1:]] == ids
         assert total in sheets["Total"][-1]
         assert f"Total: {total}" in text_of(messages[address])
-        assert (messages[address]["To"], messages[address]["Reply-To"]) == (address, shop.email)
+        assert messages[address]["To"] == address
+        # A reply would quote what was computed with another user's rights.
+        assert messages[address]["Reply-To"] == (None if address == viewer else shop.email)
 
     shop.run("sql", f'REVOKE SELECT ON silver.sale FROM "{viewer}"')
     assert connect(shop, server) == ""
@@ -181,6 +184,25 @@ def test_only_a_message_that_was_not_accepted_is_retried(shop: Shop, server: Mai
     assert connect(shop, server, password="changed") == ""
     server.take(1)
     wait_until("the alert ends", lambda: open_alerts(shop) == 0)
+    shop.run("mail", "stop", "shop")
+
+
+def test_a_user_sends_on_request_only_20_times_a_day(shop: Shop, server: MailServer) -> None:
+    address = f"eager@{shop.slug}.example"
+    token = shop.user("eager", "viewer")
+    goal = shop.file({"title": "Goal", "blocks": [{"title": "Goal", "sql": "SELECT 1"}]})
+    report = shop.node.json("report", "save", goal, token=token)["id"]
+    shop.node.cli("mail", "schedule", report, "--every=month", f"--to={address}", token=token)
+    with Api(shop.node, token) as api:
+        for _ in range(20):
+            api("SendMailing", id=report)
+            server.take(1)
+            wait_until("the round ends", lambda: "queued" not in str(api("ListMailings")))
+    refusal = shop.node.cli("mail", "send", report, token=token, check=False).stderr
+    assert "only 20 times in 24 hours" in refusal
+    shop.node.cli("mail", "stop", report, token=token)
+    assert schedule(shop, "shop", shop.email) == ""
+    assert send(shop, "shop") == {shop.email: "sent"}
     shop.run("mail", "stop", "shop")
 
 
