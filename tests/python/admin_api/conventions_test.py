@@ -8,13 +8,12 @@ from concurrent.futures import ThreadPoolExecutor
 import grpc
 import pytest
 from console_site import Site
-from google.protobuf.message_factory import GetMessageClass
 from google.rpc.error_details_pb2 import ErrorInfo
 from grpc import StatusCode
 from grpc_status import rpc_status
 from lake import ROOT, Node
 
-from .client import ROLES, Api, Json, is_read, methods, new_id, root
+from .client import ROLES, Api, Json, is_read, methods, new_id, remedies, root
 
 
 @pytest.fixture(scope="module")
@@ -48,11 +47,7 @@ def test_a_retry_gets_the_first_response_and_changes_nothing(api: Api) -> None:
 
 def test_an_error_has_its_remedy_in_the_details(api: Api) -> None:
     error = api.refusal("UndeleteTable", table="never")
-    detail = rpc_status.from_call(error).details[-1]
-    alert = methods()["ListAlerts"].output_type.fields_by_name["alerts"].message_type
-    advice = GetMessageClass(alert.fields_by_name["advice"].message_type)()
-    assert detail.Unpack(advice) and error.details().endswith(advice.clause)
-    (remedy,) = advice.remedies
+    (remedy,) = remedies(error)
     assert (remedy.step, remedy.permission) == ("ListDeletedTables", "MaintainTables")
     assert remedy.command == "lakewright table list --deleted"
 
@@ -82,7 +77,7 @@ def test_every_call_looks_its_request_id_up(api: Api) -> None:
     used = new_id()
     api("ChangeAccess", sql="CREATE GROUP used", request_id=used)
     source = (ROOT / "node/admin/src/service.rs").read_text()
-    marks = dict(re.findall(r"^ +(\w+)\(\w+\) ->.*, (ReadOnly|OwnRetries);$", source, re.M))
+    marks = dict(re.findall(r"^ +\w+\.(\w+)\(\w+\) ->.*, (ReadOnly|OwnRetries);$", source, re.M))
     required = {"UploadFile": {"upload": "u"}, "LoadFiles": {"options": {}}}
     for name, method in methods().items():
         mark = marks.get(re.sub(r"(?<=.)([A-Z])", r"_\1", name).lower())
