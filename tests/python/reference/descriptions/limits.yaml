@@ -16,7 +16,7 @@ Tenants:
   node/admin/src/configuration/fleet/mod.rs:
     Tenants in a fleet file: <MAX_TENANTS>
     Configuration directory: <MAX_DIRECTORY_BYTES|bytes>
-  node/admin/src/servers.rs:
+  node/admin/src/service/servers.rs:
     All directories of a fleet: <MAX_FLEET_BYTES|bytes>
   storage/catalog/src/apply/webhooks.rs:
     Webhooks per tenant: <MAX_WEBHOOKS>
@@ -191,8 +191,7 @@ Packs and tables:
     Deleted rows before a larger file is rewritten: <MAX_DELETED>%
   storage/src/object/parts.rs:
     Data file, such as one build of a mart: <MAX_PARTS> parts of <PART_BYTES|bytes>
-  actors/src/packs/infer/types/columns.rs:
-  actors/src/packs/infer/types/columns.rs:
+  actors/src/packs/infer/types/mod.rs:
     Inferred columns: <COLUMNS>
   actors/src/packs/infer/names.rs:
     Inferred table or column name: <MAX_NAME_LENGTH> bytes
@@ -286,7 +285,7 @@ Sources:
   actors/sources/src/files/decode/records/avro_schema.rs:
     Avro nesting depth: <MAX_DEPTH>; recursive types are refused
     Types in an Avro schema: <MAX_TYPES>, counting each use of a named type
-  actors/sources/src/files/decode/records/document.rs:
+  actors/sources/src/files/decode/records/framer/document.rs:
     Values beside the list of a JSON document that become columns: <MAX_VALUE_BYTES|bytes> each, and <MAX_SHARED_BYTES|bytes> in all
   actors/sources/src/files/decode/layout/head.rs:
     Rows searched for a header: <HEAD_ROWS>
