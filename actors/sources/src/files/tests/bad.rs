@@ -51,7 +51,8 @@ fn damage_at_the_end_of_a_file_is_found_before_its_first_record() {
     for (name, bytes) in [("a.csv", latin.clone()), ("a.txt.gz", gzip(&latin))] {
         let why = refusal(name, &bytes, json!({})).unwrap_or_default();
         assert!(
-            why.contains("line 20002 is not valid UTF-8") && why.contains("--encoding"),
+            why.contains("line 20002 is not valid UTF-8")
+                && why.contains("name the file's encoding"),
             "{why}"
         );
         assert_eq!(refusal(name, &bytes, json!({"table_encoding": "windows-1252"})), None);
