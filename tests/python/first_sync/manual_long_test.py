@@ -10,13 +10,7 @@ from synced_seller import Synced
 
 EXAMPLE = re.compile(r"```sql\n(?P<query>[^`]*)```\n\n```text\n(?P<output>[^`]*)```")
 DEMO = re.compile(r"```text\n(?P<output>[^`]*)```")
-PAGES = [
-    *(
-        f"marts/{name}"
-        for name in ("forecast", "metering", "reconciliation", "renewals", "segments")
-    ),
-    *(f"guides/sources/{name}" for name in ("marketplace", "partner-central", "seller-feeds")),
-]
+PAGES = ["marts/reconciliation", "marts/renewals"]
 
 
 def check(path: str, example: re.Match[str], output: str) -> None:

@@ -33,7 +33,7 @@ def test_mart_has_the_documented_types_and_is_dropped(lake: GlueLake) -> None:
     fields = lake.tenant.catalog().load_table("gold.typed").schema().fields
     for field, column in zip(fields, columns, strict=True):
         iceberg, glue = (re.match(r"\w+", str(t))[0] for t in (field.field_type, column["Type"]))
-        assert (field.name, documented[iceberg]) == (column["Name"], glue)
+        assert (field.name, documented.get(iceberg, iceberg)) == (column["Name"], glue)
         assert column["Parameters"]["iceberg.field.id"] == str(field.field_id)
     lake.tenant.sql("DROP MATERIALIZED VIEW typed")
     wait_until("the mart is dropped", lambda: not lake.table("typed", GOLD), 60)

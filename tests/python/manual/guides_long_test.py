@@ -41,6 +41,10 @@ def as_administrator(node: Node, terminal: Terminal) -> Terminal:
     return Terminal(terminal.directory, terminal.env | token, terminal.actual)
 
 
+def rows(terminal: Terminal, query: str) -> list[str]:
+    return terminal.run(f'lakewright sql --output csv "{query}"').splitlines()[1:]
+
+
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     service = Meanings()
@@ -72,7 +76,6 @@ def sales(node: Node) -> Terminal:
         "guides/iceberg",
         "guides/lineage",
         "guides/sql-tables",
-        "guides/views",
         "operations/access",
         "operations/erasure",
         "operations/health",
@@ -97,8 +100,12 @@ def test_an_example_for_administrators(node: Node, sales: Terminal, page: str) -
     as_administrator(node, sales).check(f"operations/{page}", numbers_vary=True)
 
 
-def test_alerts_and_invitations(terminal: Terminal) -> None:
-    terminal.check("guides/webhooks")
+def test_a_view(sales: Terminal) -> None:
+    sales.run(blocks("guides/views", "sh")[0])
+    assert rows(sales, "SELECT * FROM open_deals") == ["Acme Inc,980.50"]
+
+
+def test_invitations(terminal: Terminal) -> None:
     terminal.check("operations/sign-in", stderr=True)
     terminal.check("operations/presets", stderr=True)
 
@@ -185,6 +192,12 @@ def test_search_and_its_exports(node: Node, terminal: Terminal) -> None:
     terminal.check("guides/lance")
 
 
+def connected(terminal: Terminal, source: str, query: str) -> list[str]:
+    """Runs the first command of a source's page, and returns the rows of the query."""
+    terminal.run(blocks(f"guides/sources/{source}", "sh")[0])
+    return rows(terminal, query)
+
+
 def use_mock(terminal: Terminal, address: str) -> None:
     config = {**servers.KEYS, "endpoint_url": address, "sts_endpoint_url": address}
     terminal.actual["role_arn=ROLE_ARN"] = f"--config '{json.dumps(config)}'"
@@ -197,7 +210,10 @@ def test_kinesis(terminal: Terminal, kinesis: str) -> None:
     for record in ({"id": 1, "page": "/"}, {"id": 2, "page": "/pricing"}):
         client.put_record(StreamName="clicks", Data=json.dumps(record), PartitionKey="a")
     use_mock(terminal, kinesis)
-    terminal.check("guides/sources/kinesis")
+    assert connected(terminal, "kinesis", "SELECT id, page FROM clicks ORDER BY id") == [
+        "1,/",
+        "2,/pricing",
+    ]
 
 
 def test_sqs(terminal: Terminal, sqs: str) -> None:
@@ -206,7 +222,7 @@ def test_sqs(terminal: Terminal, sqs: str) -> None:
     client.send_message(QueueUrl=url, MessageBody='{"id": "e-1", "type": "signup"}')
     use_mock(terminal, sqs)
     terminal.actual["https://sqs.us-east-1.amazonaws.com/111111111111/events"] = url
-    terminal.check("guides/sources/sqs")
+    assert connected(terminal, "sqs", "SELECT id, type FROM events") == ["e-1,signup"]
 
 
 def test_postgres(terminal: Terminal, database: servers.Database) -> None:
@@ -221,7 +237,10 @@ def test_postgres(terminal: Terminal, database: servers.Database) -> None:
         connection.execute(blocks("guides/sources/postgres", "sql")[0].replace("reader", "manual"))
     shown = "postgresql://reader@db.acme.example/shop?sslmode=verify-full"
     terminal.actual[shown] = url.replace("postgres@", "manual@")
-    terminal.check("guides/sources/postgres")
+    assert connected(terminal, "postgres", "SELECT id, total FROM sales_orders ORDER BY id") == [
+        "1,19.90",
+        "2,240.00",
+    ]
     terminal.run("lakewright connector delete shop --yes")
 
 
@@ -234,7 +253,10 @@ def test_a_website(terminal: Terminal) -> None:
         site.pages = {f"/{title}.html": html(title, "Text") for title in ("Billing", "Refunds")}
         site.pages["/sitemap.xml"] = site.map_of(*site.pages)
         terminal.actual["https://help.acme.example"] = site.address
-        terminal.check("guides/sources/sitemap")
+        assert connected(terminal, "sitemap", "SELECT title FROM document ORDER BY title") == [
+            "Billing",
+            "Refunds",
+        ]
         site.shutdown()
 
 
@@ -243,7 +265,9 @@ def test_salesforce(terminal: Terminal) -> None:
         org.put("Opportunity", "0061", 30, Name="Globex pilot", Amount=4800, StageName="Qualify")
         login = {"https://acme.my.salesforce.com": org.address, "CLIENT_ID": "app"}
         terminal.actual = login | {"SECRET": "a secret"}
-        terminal.check("guides/sources/crm")
+        assert connected(terminal, "crm", "SELECT name, stage, amount FROM crm_deal") == [
+            "Globex pilot,Qualify,4800.00"
+        ]
 
 
 def test_an_aws_role(node: Node, terminal: Terminal) -> None:

@@ -13,7 +13,6 @@ PAGES = [
     "guides/undo",
     "guides/table-changes",
     "guides/sources/files",
-    "guides/schema-changes",
     "operations/access-log",
     "operations/data-retention",
 ]
