@@ -20,6 +20,10 @@ fn table_page(name: &str) -> String {
     format!("/tables/{schema}{}", segment(name))
 }
 
+fn is_derived(table: &str) -> bool {
+    table.split_once('.').is_some_and(|(schema, _)| schema != "silver")
+}
+
 /// Returns the page that performs a step, or `None` if only the CLI does.
 fn page_of(remedy: &Remedy) -> Option<String> {
     let resource = remedy.resource();
@@ -48,6 +52,8 @@ fn page_of(remedy: &Remedy) -> Option<String> {
             url("/dead-letters", &[("run", resource.unwrap_or_default())])
         }
         Step::ShowQuality => "/tables".to_owned(),
+        // The page of changes refuses a derived table.
+        Step::DeleteTable if resource.is_some_and(is_derived) => return None,
         Step::Load => "/load".to_owned(),
         Step::Resolve
         | Step::Undo
@@ -159,4 +165,16 @@ fn in_terminal(remedy: &Remedy) -> String {
 fn lower(sentence: &str) -> String {
     let mut letters = sentence.chars();
     letters.next().into_iter().flat_map(char::to_lowercase).chain(letters).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Step, page_of};
+
+    #[test]
+    fn only_a_silver_table_is_deleted_on_a_page() {
+        let page = |table: &str| page_of(&Step::DeleteTable.on(table));
+        assert_eq!(page("deal").as_deref(), Some("/tables/silver.deal/changes"));
+        assert_eq!(page("gold.totals"), None);
+    }
 }
