@@ -7,14 +7,16 @@ use std::sync::Arc;
 use arrow_array::cast::AsArray;
 use arrow_array::{Array, ArrayRef, RecordBatch, StringArray};
 use arrow_schema::{ArrowError, DataType, Field};
-use lakewright_storage::pack::{Comparison, Entity, FLOAT_RULE_SCALE, Path, Rule, RuleCheck};
+use lakewright_storage::pack::{
+    Comparison, Entity, FLOAT_RULE_SCALE, FieldType, Path, Rule, RuleCheck,
+};
 use lakewright_storage::records::member_texts;
 
 use super::currency;
 use super::reject::{Reason, Reject};
 use super::row_state::RowState;
 use crate::pipeline::values::extract::{text_lists, texts};
-use crate::pipeline::values::lenient::is_null_marker;
+use crate::pipeline::values::lenient::{is_ambiguous, is_null_marker, strip_currency};
 use crate::pipeline::values::typed::{decimals, floats, ints};
 
 /// Applies an entity's rules to all records.
@@ -33,7 +35,9 @@ pub fn apply(
             }
             RuleCheck::InCurrency(path, field, says) => {
                 let codes = field.map(|field| member_texts(&columns[field])).transpose()?;
-                in_currency(rule, path, says, &texts(batch, path)?, codes.as_ref(), rows);
+                let amounts = texts(batch, path)?;
+                in_currency(rule, path, says, &amounts, codes.as_ref(), rows);
+                in_cents(entity, rule, path, &amounts, rows);
             }
             RuleCheck::Absent(..) | RuleCheck::MaxAge(_) => {}
         }
@@ -84,6 +88,27 @@ fn in_currency(
         }
         let name = path.field_names().last().unwrap_or_default();
         let detail = format!("{name} is {amount:.60}, but {says}");
+        rows.reject(row, Reject { reason: Reason::Schema, detail, rule: Some(rule.name.clone()) });
+    }
+}
+
+/// Rejects text such as `1.200` for a column of cents, because it probably means 1200.
+fn in_cents(entity: &Entity, rule: &Rule, path: &Path, amounts: &StringArray, rows: &mut RowState) {
+    let name = path.field_names().last().unwrap_or_default();
+    let column = entity.fields().iter().find(|field| field.name == name);
+    if !column.is_some_and(|field| matches!(field.kind, FieldType::Decimal { scale: 0..=2, .. })) {
+        return;
+    }
+    for (row, amount) in amounts.iter().enumerate() {
+        let Some(amount) = amount.filter(|_| rows.is_csv_row(row)) else { continue };
+        let is_doubtful = strip_currency(amount).is_some_and(|number| is_ambiguous(&number));
+        if !is_doubtful || rows.is_delete(row) || rows.is_rejected(row) {
+            continue;
+        }
+        let detail = format!(
+            "{name} is {amount:.60}, whose point may separate thousands; write it with two decimal \
+             places, as in 1200.00"
+        );
         rows.reject(row, Reject { reason: Reason::Schema, detail, rule: Some(rule.name.clone()) });
     }
 }

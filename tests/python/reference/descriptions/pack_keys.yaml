@@ -113,7 +113,7 @@ RawRule:
     path: For `format`, or `schema` with `is`, the path to test.
     matches: For `format`, a regular expression that must match the entire value.
     field: For `business`, the column to test. For `in_currency`, the column with the currency code, which is otherwise USD.
-    is: For `business`, one of `> n`, `>= n`, `< n`, `<= n`, `!= n` and `not null`. For `schema`, `absent`, or `in_currency`, which rejects an amount such as `€500` unless that is its currency.
+    is: For `business`, one of `> n`, `>= n`, `< n`, `<= n`, `!= n` and `not null`. For `schema`, `absent`, or `in_currency`, which rejects an amount such as `€500` unless that is its currency, and `1.200` in a CSV column of cents.
     max_age: For `freshness`, a duration such as `30m`, `24h` or `7d`.
     says: "The rejection message. Required for `schema` with `is`."
 RawLookup:
