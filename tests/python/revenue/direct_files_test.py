@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from datetime import date
 from decimal import Decimal
 
+import openpyxl
 import pytest
 from lake import INGEST_PACK, Node
 
@@ -49,6 +50,8 @@ def test_spellings_give_the_same_row(seller: Node, text: str) -> None:
         ("invoice_id,customer_id,invoice_date,amount\nX,a,2026-01-31,€500", "amount is €500, but"),
         (f"{HEADER}\nX,a,2026-01-31,£500,EUR", "the column currency does not name that currency"),
         (f"{HEADER},Tax\nX,a,2026-01-31,500,,€95", "tax is €95, but"),
+        (f"{HEADER}\nX,a,31.01.2026,1.200,EUR", "may separate thousands"),
+        (f"{HEADER}\nX,a,31.01.2026,12.500 €,EUR", "may separate thousands"),
         (f"{HEADER}\nX,a,31/01/2026,500,", "31/01/2026"),
         (f"{HEADER},Due On\nX,a,2026-01-31,500,,2026-02-28", 'has no column for "Due On"'),
     ],
@@ -56,6 +59,24 @@ def test_spellings_give_the_same_row(seller: Node, text: str) -> None:
 def test_a_refusal_names_its_cause(seller: Node, text: str, cause: str) -> None:
     assert cause in load(seller, text)
     assert seller.sql("SELECT amount FROM direct_invoice WHERE invoice_id = 'X'") == []
+
+
+def test_the_format_of_a_cell_names_its_currency(seller: Node) -> None:
+    def load_workbook(currency: str | None) -> str:
+        workbook = openpyxl.Workbook()
+        workbook.active.append(HEADER.split(","))
+        for row, amount in enumerate((1200.5, -12.125), start=2):
+            workbook.active.append([f"W-{row}", "acme", date(2026, 1, 31), amount, currency])
+            workbook.active.cell(row, 4).number_format = "#,##0.00\\ [$€-407]"
+        workbook.save(file := seller.dir / "sales.xlsx")
+        done = seller.cli("load", str(file), "--name", "direct_invoice", check=False)
+        return done.stdout + done.stderr
+
+    stored = "SELECT round(amount), currency FROM direct_invoice WHERE invoice_id LIKE 'W-%'"
+    assert "the column currency does not name that currency" in load_workbook(None)
+    assert seller.sql(stored) == []
+    printed = load_workbook("EUR")
+    assert sorted(seller.sql(stored)) == [(-12, "EUR"), (1201, "EUR")], printed
 
 
 def test_a_manual_entry_is_in_dollars(seller: Node) -> None:

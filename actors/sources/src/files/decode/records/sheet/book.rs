@@ -14,7 +14,7 @@ use zip::ZipArchive;
 
 use super::grid::{Grid, MAX_CELLS, cell, too_large};
 use super::padded::Padded;
-use super::{biff, formulas, ods};
+use super::{biff, currency, formulas, ods, values};
 use crate::files::find::source::{FileError, SourceFile, expansion_limit};
 
 /// Maximum workbook size in bytes.
@@ -126,6 +126,24 @@ impl Book {
             }
         };
         Ok(grid)
+    }
+
+    /// Replaces the numbers of an XLSX sheet whose formats show a currency with texts that name it.
+    pub fn show_currencies(&mut self, name: &str, grid: &mut Grid) -> Result<(), FileError> {
+        let Sheets::Xlsx(book) = &mut self.sheets else { return Ok(()) };
+        let mut reader = book.worksheet_cells_reader(name).map_err(bad)?;
+        let formats = reader.styles().iter().map(|style| style.number_format.as_ref());
+        let signs = Vec::from_iter(formats.map(|format| currency::sign(&format?.format_code)));
+        while let Some((read, style)) = reader.next_cell_with_style_id().map_err(bad)? {
+            let Some(Some(sign)) = signs.get(style) else { continue };
+            let at = read.get_position();
+            let stored = grid.rows.get(&at.0).and_then(|cells| cell(cells, at.1));
+            if let Some(number @ (Data::Float(_) | Data::Int(_))) = stored {
+                let text = currency::amount(sign, &values::text(number));
+                grid.replace(at, Data::String(text))?;
+            }
+        }
+        Ok(())
     }
 
     /// Records the numbers that an XLS or XLSB sheet displays with leading zeros.

@@ -2,6 +2,7 @@
 
 mod biff;
 pub(crate) mod book;
+mod currency;
 mod formulas;
 mod grid;
 mod ods;
