@@ -110,7 +110,9 @@ def test_a_source_is_fresh_when_read_and_marked_while_it_fails(site: Site) -> No
 def test_sample_figures_are_traced_to_agreements(site: Site) -> None:
     surfaces = Surfaces(site, token := site.node.demo("asked-demo"))
     traced = surfaces.tool("trace_figure", metric="mrr", period="last_month")
-    assert "agmt-" in traced["sources"][0]["origin"]["payload"]["agreementId"]
+    [source, *_] = traced["sources"]
+    assert source["table"] == "silver.feed_agreement"
+    assert source["origin"]["payload"]["agreement_id"].startswith("agmt-")
     listed = surfaces.tool("list_metrics")
     names = sum(len(model["metrics"]) for model in listed["models"])
     assert names == len(json.loads(site.cli(token, "metric", "list")))
