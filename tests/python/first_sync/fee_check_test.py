@@ -29,7 +29,8 @@ def test_each_invoice_is_compared_with_its_rate(synced: Synced) -> None:
     found = synced.sql("SELECT invoice_id, expected_rate FROM listing_fees")
     assert dict(found) == {invoice.id: rate for invoice, rate in rates.items()}
     excess = total((i.agreement.id, -i.fee - i.amount * rate) for i, rate in rates.items() if rate)
-    assert dict(synced.sql("SELECT agreement_id, so_far FROM fee_differences")) == {
+    checked = "SELECT agreement_id, so_far FROM fee_differences WHERE fee_status <> 'not checked'"
+    assert dict(synced.sql(checked)) == {
         agreement: amount for (agreement,), amount in excess.items() if abs(amount) > 1
     }
     # The seller has not confirmed the renewals.

@@ -4,13 +4,14 @@ import io
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass
+from decimal import Decimal
 
 import duckdb
 import openpyxl
 import pyarrow as pa
 import pytest
 from admin_api.client import Api, message
-from analysis_pages import ok, rows
+from analysis_pages import find, ok, rows
 from console_inbox import Inbox, receiving
 from console_site import Site
 from grpc import StatusCode
@@ -114,6 +115,55 @@ def test_every_client_gives_the_same_figure(closed: Closed, has_row_rule: bool) 
     cli("report", "delete", report)
     with Api(shop.node, token) as api:
         assert api.refusal("GetWatch", id=report, figure="Revenue").code() == StatusCode.NOT_FOUND
+
+
+def test_comparisons_and_margins_have_the_closed_total(closed: Closed) -> None:
+    shop = closed.shop
+    total = january(shop, "id <> 9")
+    compared = shop.json("metric", "compare", "revenue", "--to=2025-01")
+    assert (compared["before"], compared["after"], compared["change"]) == ("7.00", total, "133.10")
+    groups = sum(Decimal(group["contribution"]) for group in compared["contributors"])
+    assert (groups, compared["unattributed"]) == (Decimal("633.10"), "-500.00")
+    assert CLOSED in compared["notices"]
+    following = shop.json("metric", "compare", "revenue", "--to=2025-02")
+    assert (following["before"], following["change"]) == (total, "-65.10")
+    assert shop.json("metric", "compare", "revenue", "--to=2025-01", "--filter=buyer=Bo")[
+        "after"
+    ] == january(shop, "buyer = 'Bo'")
+
+    browser = Site(shop.node).http(shop.token)
+    page = ok(browser.get("/compare?metric=sales.revenue&to=2025-01"))
+    assert find("<dd>.*?</dd>", page)[:3] == ["$7.00", f"${total}", "+$133.10"]
+    assert "January 2025: +$133.10" in page and "+$633.10" not in page
+    pivot = ok(browser.get(f"{JANUARY}&split=buyer"))
+    assert rows(pivot)[0][-1] == f"${total}" and pivot.count(CLOSED) == 1
+
+    report = shop.save({"title": "Digest", "period": "2025-01", "blocks": [REVENUE]})
+    shop.run("report", "watch", report, "--webhook=team")
+    digest = closed.inbox.next()
+    shop.run("report", "delete", report)
+    assert digest[2].endswith(f"+$133.10 (from $7.00 to ${total})")
+    assert "  Unattributed: -$500.00" in digest and "".join(digest).count(CLOSED) == 1
+
+
+def test_a_watched_figure_of_a_user_moves_to_another_tenant(closed: Closed) -> None:
+    shop = closed.shop
+    report = shop.save({"title": "Watched", "period": "2025-02", "blocks": [REVENUE]})
+    shop.run("report", "watch", report, "--figure=Revenue", "--above=50", "--webhook=team")
+    message = closed.inbox.next()
+    files = {"questions.yaml": shop.export()["questions.yaml"]}
+    assert report not in files["questions.yaml"]
+    assert shop.apply(files, "--dry-run") == []
+    shop.run("report", "delete", report)
+
+    other = Shop(shop.node)
+    other.run("webhook", "create", "team", closed.inbox.url, "--kind=watch")
+    misspelt = {"questions.yaml": files["questions.yaml"].replace("figure: Revenue", "figure: X")}
+    assert 'has no figure "X"' in other.refused(misspelt)
+    assert len(other.apply(files)) == 2
+    assert closed.inbox.next() == message
+    assert other.apply(files, "--dry-run") == []
+    other.run("report", "delete", "Watched")
 
 
 def test_the_calls_are_refused_and_logged_as_queries_are(closed: Closed) -> None:

@@ -58,9 +58,13 @@ def test_only_the_planted_fees_differ(seller: Seller) -> None:
         "kept": ("overcharged", 300, 0),
         "missed-2": ("probably overcharged", 1950, 0),
         "cheap": ("undercharged", -80, 0),
+        "euros": ("not checked", None, None),
     }
     totals = "SELECT MEASURE(fee_overcharge), MEASURE(remaining_fee_overcharge)"
-    assert seller.sql(f"{totals} FROM metrics.fee_differences") == [(12_250, 14_000)]
+    totals += " FROM metrics.fee_differences"
+    # The tier of the offer in euros needs a rate from before the first.
+    assert seller.sql(totals) == [(None, None)]
+    assert seller.sql(f"{totals} WHERE currency = 'USD'") == [(12_250, 14_000)]
     assert sorted(seller.sql("SELECT agreement_id FROM fee_checks")) == [
         ("kept",),
         ("resold",),
@@ -215,6 +219,7 @@ def test_the_seller_confirms_renewals_and_replaces_rates(seller: Seller) -> None
         "kept": ("overcharged", 300, 0),
         "back-2": ("overcharged", 600, 0),
         "server": ("overcharged", 250, 0),
+        "euros": ("not checked", None, None),
     }
     unchecked = "SELECT agreement_id FROM listing_fees WHERE fee_status = 'not checked' ORDER BY 1"
     assert seller.sql(unchecked) == [("euros",), ("hidden",), ("waiting",)]
