@@ -18,14 +18,11 @@ use lakewright_storage::clock::now_us;
 
 use super::summary::{MAX_KEYS, Summary};
 use crate::client::stage;
+use crate::decide::counts::count_rows;
 use crate::decide::{Job, Plan};
 use crate::decode::input::{Batches, Input};
-use crate::destination::{Destination, parse};
-use crate::host::Lake;
-use crate::internal;
+use crate::destination::parse;
 
-/// The ranges of records in one query.
-const QUERY_RANGES: usize = 32;
 /// Orders the records after all stored ones.
 const SHARD: ShardId = ShardId(i64::MAX as u64);
 
@@ -53,38 +50,6 @@ fn count_elements(children: &mut [LoadedChild], output: &PipelineOutput) {
         let count: u64 = elements.sum();
         child.rows = child.rows.filter(|_| output.portions.is_empty()).map(|rows| rows + count);
     }
-}
-
-/// Returns SQL conditions, of which a row meets one if it comes from some records.
-pub(crate) fn address_tests(records: &RecordSet) -> Vec<String> {
-    let mut tests = Vec::new();
-    for (ShardId(shard), offsets) in records.shards() {
-        tests.extend(offsets.ranges().map(|range| {
-            format!(
-                "_address_shard = {shard} AND _address_offset BETWEEN {} AND {}",
-                range.start,
-                range.end - 1
-            )
-        }));
-    }
-    tests
-}
-
-/// Counts the rows that come from some records.
-pub(crate) async fn count_rows(
-    lake: &Lake,
-    to: &Destination,
-    records: &RecordSet,
-) -> Result<u64, Error> {
-    let tests = address_tests(records);
-    let mut count = 0;
-    for tests in tests.chunks(QUERY_RANGES) {
-        let query =
-            format!("SELECT count(*) FROM silver.\"{}\" WHERE {}", to.name, tests.join(" OR "));
-        count +=
-            to.check(lake, &query).await?.concat().concat().parse::<u64>().map_err(internal)?;
-    }
-    Ok(count)
 }
 
 impl Job<'_> {

@@ -3,6 +3,7 @@
 mod archives;
 mod author;
 mod corrections;
+pub(crate) mod counts;
 pub(crate) mod deliveries;
 mod describe;
 mod documents;

@@ -9,9 +9,9 @@ use lakewright_catalog::records::{RecordSet, Rule, Slice};
 use lakewright_connector::delivery::{Delivered, is_named_after};
 use lakewright_proto::{Error, Step, quote};
 
+use super::counts::{address_tests, count_rows};
 use super::entries::source;
 use super::{Job, Plan};
-use crate::commit::trial::{address_tests, count_rows};
 use crate::destination::Destination;
 use crate::invalid;
 

@@ -8,8 +8,8 @@ use lakewright_catalog::records::{LoadedFile, OperationKind, Rule, Slice};
 use lakewright_connector::delivery::{Decided, Delivered, Incoming, Outcome, Policy, decide};
 use lakewright_proto::Error;
 
-use crate::commit::trial::count_rows;
 use crate::decide::Job;
+use crate::decide::counts::count_rows;
 use crate::decide::deliveries::incoming;
 use crate::decode::groups::Group;
 use crate::decode::input::Input;
