@@ -21,8 +21,9 @@ pub use server::serve;
 pub use session::auth::{Authenticate, SqlUser};
 pub use session::command::{Command, SessionCommand, WRITES};
 pub use session::control::Status;
-pub use session::options::{Options, SetOptionError};
+pub use session::options::Options;
 pub use session::settings::Assignment;
+pub use session::values::SetOptionError;
 pub use sql::internal::{InternalQueries, InternalQuery};
 pub use sql::routing::Forwarded;
 pub use state::{

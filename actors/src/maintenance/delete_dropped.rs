@@ -9,13 +9,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::TryStreamExt as _;
-use futures::stream::{self, StreamExt};
 use lakewright_catalog::command::{Command, PublishCommand, PublishStep};
 use lakewright_catalog::records::{DroppedFile, MAX_PIN_US, Publication};
 use lakewright_proto::{Advise as _, FileId, Step, TableId, boxed};
 use lakewright_storage::paths::UPLOAD_ROOT;
 use lakewright_storage::waiting;
 
+use super::due_objects::delete;
 use crate::error::WorkError;
 use crate::services::Services;
 
@@ -141,36 +141,4 @@ async fn withdraw(services: &Services, publication: &Publication) -> Result<(), 
     let command = PublishCommand::on(publication, PublishStep::Withdraw(Some(alert)));
     services.catalog.propose("node", Command::Publish(command)).await?;
     Ok(())
-}
-
-/// Deletes objects, then their catalog entries, so that a crash causes a retry.
-pub(super) async fn delete(
-    services: &Services,
-    due: Vec<(u64, FileId, String)>,
-) -> Result<usize, WorkError> {
-    if due.is_empty() {
-        return Ok(0);
-    }
-    services.check_store().await?;
-    // A restored catalog must know that the objects were replaced.
-    services.catalog.persist().await?;
-    let deleted: Vec<Option<(u64, FileId)>> = stream::iter(due)
-        .map(|(at, file, path)| async move {
-            match services.store.delete(&path).await {
-                Ok(()) => Some((at, file)),
-                Err(e) => {
-                    tracing::warn!(path, error = %e, "failed to delete a dropped file; will retry");
-                    None
-                }
-            }
-        })
-        .buffer_unordered(8)
-        .collect()
-        .await;
-    let files: Vec<_> = deleted.into_iter().flatten().collect();
-    let n = files.len();
-    if n > 0 {
-        services.catalog.propose("node", Command::ForgetFiles { files }).await?;
-    }
-    Ok(n)
 }

@@ -9,6 +9,7 @@ pub mod count_storage;
 pub mod delete_dropped;
 pub(crate) mod delete_ledgers;
 pub mod delete_orphans;
+mod due_objects;
 pub mod erase_deleted;
 pub mod fold_manifests;
 mod reclaim_index;

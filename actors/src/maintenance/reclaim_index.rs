@@ -13,7 +13,7 @@ use lakewright_catalog::command::{Command, IndexCommand};
 use lakewright_catalog::keyspace::ReaderPins;
 use lakewright_storage::table::IndexVersion;
 
-use super::delete_dropped::delete;
+use super::due_objects::delete;
 use crate::error::WorkError;
 use crate::services::Services;
 

@@ -18,13 +18,14 @@ use lakewright_storage::table::{StreamCounts, schemas};
 use parking_lot::Mutex;
 
 use super::bronze::Input;
-use super::entity::{Records, ValidatedBatch};
+use super::entity::ValidatedBatch;
 use super::keys::KeyRule;
 use super::lists::{self, Child, Weights};
 use super::paths::{formatted_paths, json_paths, paths};
 use super::scan::layout::Layout;
 use super::scan::null_words::TypedFields;
 use super::scan::{Decoded, Scanner};
+use super::scanned::Records;
 use super::values::unnamed_fields::Extra;
 use super::verdict::outputs::{BatchOrigin, DeadLetters, Payload};
 use super::verdict::reject::{Reason, Reject};

@@ -1,12 +1,11 @@
 //! Validates a batch for one entity, producing typed rows and rejections.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arrow::compute::take;
 use arrow_array::builder::StringBuilder;
 use arrow_array::{
-    Array, ArrayRef, FixedSizeBinaryArray, Int64Array, RecordBatch, StringArray, StringViewArray,
+    Array, ArrayRef, FixedSizeBinaryArray, Int64Array, RecordBatch, StringArray,
     TimestampMicrosecondArray, UInt32Array,
 };
 use arrow_schema::{ArrowError, DataType, SchemaRef};
@@ -14,18 +13,17 @@ use lakewright_catalog::records::{EntityCounts, EntityProfile};
 use lakewright_proto::RecordOperation;
 use lakewright_storage::keyindex::{Key, Name};
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, KeyScope, OnError};
-use lakewright_storage::parquet::{Pages, repeated};
+use lakewright_storage::parquet::repeated;
 use lakewright_storage::silver::{MergeBatch, PackedPayload};
 use parking_lot::Mutex;
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::Context;
-use super::bronze::{Input, csv_of};
+use super::bronze::csv_of;
 use super::keys::KeyRule;
 use super::scan::json_columns;
-use super::scan::layout::Layout;
-use super::scan::{Capture, Decoded, Mismatch};
+use super::scanned::Records;
 use super::values::unnamed_fields::Extra;
 use super::values::{cast, content_hash, extract, money, parse, typed};
 use super::verdict::reject::{Reason, Reject};
@@ -100,82 +98,6 @@ impl From<EntityBatch> for MergeBatch {
             content_hash: b.content_hash,
             payload: b.payload,
             missing: b.missing,
-        }
-    }
-}
-
-/// Scanned records, shared by all entities.
-pub struct Records<'a> {
-    /// Decoded columns, one row per record. Rejected records are null.
-    pub decoded: &'a RecordBatch,
-    /// Whether all records are known to have the same format and columns.
-    pub is_uniform: bool,
-    /// The records as JSON text. If no entity reads them, they are null for CSV, and have only
-    /// their names for flat records.
-    pub json: &'a StringViewArray,
-    /// The compressed Bronze payloads, if identical to `json`.
-    pub pages: Option<&'a Arc<Pages>>,
-    /// Records rejected for all entities.
-    pub rejects: &'a BTreeMap<usize, Reject>,
-    /// The stubs of erased records, which belong to no entity.
-    pub erased: &'a [usize],
-    /// Flags that apply to all entities.
-    pub marks: &'a [(u32, &'static str)],
-    /// Each record's shape and whether it has duplicate keys.
-    pub scans: &'a [Option<super::scan::Scan>],
-    /// The expected kind of value at each path.
-    pub layout: &'a Layout,
-    /// Values that stay JSON.
-    pub captures: &'a [Capture],
-    /// Values of the wrong kind.
-    pub mismatches: &'a [Mismatch],
-    /// Each record's payload format.
-    pub format: &'a StringArray,
-    /// Whether each record is [lossy](super::bronze).
-    pub is_lossy: &'a [bool],
-    /// The hashes that identify some records instead of those of `json`.
-    pub lossy_hashes: &'a BTreeMap<usize, u64>,
-    /// Locations in the source.
-    pub location: Option<&'a StringArray>,
-    /// Keys supplied by the source.
-    pub keys: Option<&'a StringArray>,
-    /// Versions supplied by the source.
-    pub versions: Option<&'a Int64Array>,
-    /// Operations supplied by the source.
-    pub operations: Option<&'a [RecordOperation]>,
-    /// The records' shard.
-    pub shard: i64,
-    /// The records' offsets.
-    pub offsets: &'a Int64Array,
-    /// Ingestion timestamps.
-    pub ingested_at: &'a TimestampMicrosecondArray,
-}
-
-impl<'a> Records<'a> {
-    /// Describes records that were parsed as JSON and include no stub.
-    pub(super) fn of(input: &'a Input, decoded: &'a Decoded, layout: &'a Layout) -> Self {
-        Self {
-            decoded: &decoded.columns,
-            is_uniform: false,
-            json: &decoded.texts.json,
-            pages: None,
-            rejects: &decoded.rejects,
-            erased: &[],
-            marks: &decoded.texts.marks,
-            scans: &decoded.scans,
-            layout,
-            captures: &decoded.captures,
-            mismatches: &decoded.mismatches,
-            format: &input.format,
-            is_lossy: &input.is_lossy,
-            lossy_hashes: &decoded.texts.lossy_hashes,
-            location: input.location.as_ref(),
-            keys: input.keys.as_ref(),
-            versions: input.versions.as_ref(),
-            operations: input.operations.as_deref(),
-            shard: input.shard,
-            offsets: &input.offsets,
-            ingested_at: &input.ingested_at,
         }
     }
 }

@@ -22,6 +22,7 @@ pub mod pack_cache;
 mod paths;
 mod rejected_values;
 pub mod scan;
+mod scanned;
 mod stored_csv;
 pub mod subject;
 pub mod values;

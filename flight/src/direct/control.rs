@@ -14,9 +14,10 @@ use crate::session::control::{
     ACTIVE_TRANSACTION, Checkpoint, FAILED_TRANSACTION, INVALID_SETTING, NO_TRANSACTION, Origin,
     Status,
 };
-use crate::session::options::{Options, SCHEMA, SetOptionError};
+use crate::session::options::{Options, SCHEMA};
 use crate::session::settings::{Assignment, modes};
 use crate::session::transaction::Modes;
+use crate::session::values::SetOptionError;
 
 /// The cursors that the end of a transaction or a rollback has closed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

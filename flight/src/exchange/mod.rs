@@ -13,6 +13,7 @@
 //! Large inputs and merges are divided into `tasks` instead.
 
 mod budget;
+mod channels;
 mod receive;
 pub(crate) mod resend;
 mod send;
@@ -23,8 +24,9 @@ use lakewright_proto::{CommitSeq, ShardId, TableId, TenantId};
 use serde::{Deserialize, Serialize};
 
 pub(crate) use budget::row_bytes;
+pub use channels::PeerChannels;
 pub use receive::ExchangeService;
-pub use send::{FlightHandover, PeerChannels};
+pub use send::FlightHandover;
 
 /// The size limit of a message from another node.
 const MAX_MESSAGE: usize = 64 << 20;

@@ -20,10 +20,9 @@ use lakewright_proto::{CommitSeq, Error, ErrorCode, NodeId};
 use lakewright_storage::parquet::WirePage;
 use lakewright_storage::silver::MergeBatch;
 use tokio::sync::{mpsc, oneshot};
-use tonic::metadata::MetadataMap;
-use tonic::transport::Channel;
 use tonic::{Request, Status};
 
+use super::channels::PeerChannels;
 use super::resend::{TransferFailure, retry_delay};
 use super::{FrameMetadata, TransferHeader, TransferResponse, columns};
 
@@ -31,14 +30,6 @@ use super::{FrameMetadata, TransferHeader, TransferResponse, columns};
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// Maximum message size. Larger batches are split.
 const MESSAGE: usize = 8 << 20;
-
-/// Provides connections to other nodes.
-pub trait PeerChannels: Send + Sync + 'static {
-    /// Returns a channel and whether the node is on another machine, or `None` for a non-member.
-    fn to(&self, node: NodeId) -> Option<(Channel, bool)>;
-    /// Adds this node's cluster credentials.
-    fn stamp(&self, metadata: &mut MetadataMap);
-}
 
 /// Sends rows to other nodes over Arrow Flight.
 pub struct FlightHandover {

@@ -16,7 +16,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status, Streaming};
 
 use super::MAX_MESSAGE;
-use super::send::PeerChannels;
+use super::channels::PeerChannels;
 
 fn failed(status: Status) -> WorkError {
     WorkError::restart(status.message())

@@ -11,4 +11,4 @@ pub(crate) mod options;
 pub(crate) mod settings;
 pub(crate) mod store;
 pub mod transaction;
-mod values;
+pub(crate) mod values;

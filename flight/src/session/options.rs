@@ -13,7 +13,9 @@ use lakewright_query::{Backend, Level, Requirements, SessionSettings, posix_zone
 use serde::{Deserialize, Serialize};
 
 use super::transaction::{Block, Modes};
-use super::values::{self, isolation, milliseconds, parse_bool, parse_duration, parse_ratio};
+use super::values::{
+    self, SetOptionError, isolation, milliseconds, parse_bool, parse_duration, parse_ratio,
+};
 
 /// A session's options.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -70,15 +72,6 @@ const TRANSACTION_READ_ONLY: &str = "transaction_read_only";
 const MAX_SETTING_BYTES: usize = 32 << 10;
 const LAYERS: [Layer; 5] =
     [Layer::Bronze, Layer::Silver, Layer::Gold, Layer::Platinum, Layer::System];
-
-/// An error setting an option.
-#[derive(Debug, PartialEq, Eq)]
-pub enum SetOptionError {
-    /// The option is unknown.
-    Name(String),
-    /// The value is invalid.
-    Value(String),
-}
 
 impl From<SetOptionError> for Error {
     fn from(f: SetOptionError) -> Self {

@@ -2,8 +2,6 @@
 
 use lakewright_query::Level;
 
-use super::options::SetOptionError;
-
 /// Returns the schemas of a search path, folding unquoted names to lower case.
 pub(super) fn search_path(path: &str) -> Vec<String> {
     let names = path.split(',').map(|name| match name.trim().trim_matches('\'') {
@@ -87,4 +85,13 @@ pub(super) fn parse_duration(text: &str) -> Result<i64, SetOptionError> {
     };
     let duration = humantime::parse_duration(&text.to_ascii_lowercase()).map_err(|_| wrong())?;
     i64::try_from(duration.as_micros()).ok().filter(|micros| *micros > 0).ok_or_else(wrong)
+}
+
+/// An error setting an option.
+#[derive(Debug, PartialEq, Eq)]
+pub enum SetOptionError {
+    /// The option is unknown.
+    Name(String),
+    /// The value is invalid.
+    Value(String),
 }

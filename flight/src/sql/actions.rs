@@ -10,8 +10,9 @@ use arrow_flight::{
 use lakewright_proto::{Error, ErrorCode};
 use prost::Message;
 
-use crate::session::options::{SCHEMA, SetOptionError};
+use crate::session::options::SCHEMA;
 use crate::session::store::Caller;
+use crate::session::values::SetOptionError;
 use crate::state::FlightState;
 
 pub(crate) const CANCEL_FLIGHT_INFO: &str = "CancelFlightInfo";

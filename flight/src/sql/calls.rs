@@ -8,7 +8,6 @@ use arrow_flight::{FlightDescriptor, FlightInfo, PollInfo};
 use prost::Message;
 use tonic::{Request, Response, Status};
 
-use super::login::READ_ONLY_HEADER;
 use super::visit::Visit;
 use crate::session::auth::{Credentials, credentials};
 use crate::session::connection::Connection;
@@ -91,3 +90,6 @@ impl FlightSql {
         super::metadata::info(command, schema, r.into_inner())
     }
 }
+
+/// The header with which a client gives up the right to change anything.
+pub(super) const READ_ONLY_HEADER: &str = "lakewright-read-only";

@@ -8,7 +8,7 @@ use tonic::{Request, Status};
 use uuid::Uuid;
 
 use super::barrier::Stale;
-use super::calls::{FlightSql, connection};
+use super::calls::{FlightSql, READ_ONLY_HEADER, connection};
 use crate::session::auth::{
     Account, Authenticate, Credentials, PROTOCOL, Proven, SqlUser, credentials,
 };
@@ -16,8 +16,6 @@ use crate::state::SqlService;
 
 /// The header with which a client says that it saves the result as a file.
 const EXPORT_HEADER: &str = "lakewright-export";
-/// The header with which a client gives up the right to change anything.
-pub(super) const READ_ONLY_HEADER: &str = "lakewright-read-only";
 
 impl FlightSql {
     /// Authenticates a request, records the login, and returns the user and the token.

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::Duration;
 
 use arrow_flight::sql::{ActionEndSavepointRequest, ActionEndTransactionRequest, EndTransaction};
 use bytes::Bytes;
@@ -11,6 +10,7 @@ use tonic::{Request, Status};
 use uuid::Uuid;
 
 use super::calls::FlightSql;
+use super::visit::MARK_LIFE;
 use crate::direct::unknown_transaction;
 use crate::execution::parameters::has_agent;
 use crate::execution::ticket::{Claims, now};
@@ -20,8 +20,6 @@ use crate::session::control::{Origin, Transaction, TransactionId};
 use crate::session::store::Caller;
 use crate::state::FlightState;
 
-/// How long the catalog certainly remembers that a transaction has written.
-pub(super) const MARK_LIFE: Duration = Duration::from_secs(23 * 3_600);
 /// The values of `EndSavepoint`, which arrow-flight does not export.
 const RELEASE: i32 = 1;
 const ROLLBACK: i32 = 2;

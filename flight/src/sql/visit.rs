@@ -14,7 +14,6 @@ use uuid::Uuid;
 
 use super::cookie::{self, Presented, Saved};
 use super::marks;
-use super::transactions::MARK_LIFE;
 use crate::execution::ticket::now;
 use crate::session::auth::SqlUser;
 use crate::session::cache::ClientCopy;
@@ -247,3 +246,6 @@ fn restore(
     }
     Ok(if is_own { state.sessions.keep(&caller, ClientCopy::Complete) } else { caller.state })
 }
+
+/// How long the catalog certainly remembers that a transaction has written.
+pub(super) const MARK_LIFE: Duration = Duration::from_secs(23 * 3_600);

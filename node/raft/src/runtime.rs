@@ -19,13 +19,14 @@ use super::log_store::{LogGrowth, LogOptions, LogStore};
 use super::machine::{Raft, StateMachine};
 use super::members::Members;
 use super::proposer::RaftMetaLog;
-use super::rpc::network::{Network, NoPeers, RaftTransport};
+use super::rpc::network::Network;
 use super::rpc::port::RaftPort;
 use super::snapshot::SnapshotDir;
 use super::startup::{self, Recovery};
 use super::state::ReplicatedState;
 use super::status::RaftStatus;
 use super::types::{HardState, RaftNode};
+use crate::rpc::transport::{NoPeers, RaftTransport};
 
 /// Time allowed for queued commands at shutdown.
 const DRAIN_WITHIN: Duration = Duration::from_secs(5);

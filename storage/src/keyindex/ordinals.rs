@@ -4,7 +4,7 @@
 //! its source keys. Equal keys have equal source keys and therefore equal ordinals. A run whose
 //! range is disjoint from that of a batch has none of the batch's keys.
 
-use super::names::KeyParts;
+use super::key_parts::KeyParts;
 use crate::table::IndexRun;
 
 /// An inclusive range that contains the ordinals of some source keys.

@@ -23,7 +23,7 @@ use parquet::file::statistics::Statistics;
 use parquet::file::writer::{SerializedPageWriter, TrackedWrite};
 use parquet::schema::types::ColumnDescPtr;
 
-use super::groups::Chunk;
+use super::chunk::Chunk;
 use super::pages::varint;
 use crate::error::{Result, StorageError};
 

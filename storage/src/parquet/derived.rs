@@ -5,9 +5,9 @@ use arrow_schema::Field;
 use parquet::arrow::arrow_writer::ArrowColumnWriter;
 use parquet::schema::types::ColumnDescPtr;
 
+use super::chunk::Chunk;
 use super::constants::Constants;
 use super::counters::Counters;
-use super::groups::Chunk;
 use crate::error::Result;
 
 /// A column of one row group whose values follow from a short description.

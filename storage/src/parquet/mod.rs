@@ -1,6 +1,7 @@
 //! Immutable Parquet data files: written in a stream with bounded memory, labelled by a footer,
 //! read whole or by record address.
 
+mod chunk;
 mod constants;
 mod counters;
 mod derived;
@@ -20,9 +21,10 @@ mod writer;
 #[cfg(test)]
 mod tests;
 
+pub use chunk::Chunk;
 pub use constants::{is_absent_run, is_constant};
 pub use footer::{Footer, Owner, Span};
-pub use groups::{Chunk, GroupColumn};
+pub use groups::GroupColumn;
 pub use input::Input;
 pub use origin::{Origin, OriginRun};
 pub use pages::{Pages, WirePage};

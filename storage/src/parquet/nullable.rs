@@ -9,7 +9,7 @@ use parquet::column::writer::ColumnCloseResult;
 use parquet::file::metadata::ColumnChunkMetaData;
 use parquet::file::reader::ChunkReader as _;
 
-use super::groups::Chunk;
+use super::chunk::Chunk;
 use super::pages::Page;
 
 /// In Thrift's compact protocol: the next field, an i32.

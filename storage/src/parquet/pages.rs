@@ -10,7 +10,7 @@ use parquet::column::writer::ColumnCloseResult;
 use parquet::file::metadata::{ColumnChunkMetaData, OffsetIndexBuilder};
 use parquet::schema::types::ColumnDescPtr;
 
-use super::groups::Chunk;
+use super::chunk::Chunk;
 use crate::error::{Result, StorageError};
 
 /// Approximate uncompressed page size.

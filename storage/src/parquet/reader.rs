@@ -22,9 +22,9 @@ use parquet::file::metadata::{ColumnChunkMetaData, PageIndexPolicy, RowGroupMeta
 use parquet::file::page_index::column_index::ColumnIndexMetaData;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::chunk::Chunk;
 use super::constants::MAX_TEXT;
 use super::footer::Footer;
-use super::groups::Chunk;
 use super::input::Input;
 use crate::error::{Result, StorageError};
 use crate::object::Store;

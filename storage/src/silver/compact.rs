@@ -10,9 +10,9 @@ use futures::TryStreamExt;
 use lakewright_proto::{FileId, boxed};
 use roaring::RoaringTreemap;
 
+use super::merge::batch::column;
 use super::merge::context::SilverContext;
 use super::merge::open_files::{Files, RowLocation, Rows, span};
-use super::merge::session::column;
 use super::read::{current_rows_at, except};
 use crate::deletion_vector;
 use crate::error::{Result, StorageError};
@@ -182,7 +182,7 @@ impl Step<'_> {
         let (c, mut places, mut scratch) = (self.context, rows.iter(), Vec::new());
         let mut batches = current_rows_at(&c.store, file, rows, None, &c.schema).await?;
         while let Some(stored) = batches.try_next().await? {
-            let mut batch = super::rebuild::verify::conform(&stored, &c.schema)?;
+            let mut batch = super::rebuild::conformance::conform(&stored, &c.schema)?;
             if let Some(lookups) = &c.lookups {
                 batch = lookups.fill_record_columns(stored.schema_ref(), batch)?;
             }

@@ -12,9 +12,10 @@ use lakewright_proto::{CommitSeq, FileId, boxed};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::merge::batch::{MergeBatch, column, key};
 use super::merge::context::SilverContext;
 use super::merge::finish::{DeadRows, Ending, write_vectors};
-use super::merge::session::{MergeBatch, MergeSession, column, key};
+use super::merge::session::MergeSession;
 use crate::deletion_vector::{decode_blob, encode_blob};
 use crate::error::Result;
 use crate::keyindex::{KeyParts, NameColumns};

@@ -22,15 +22,15 @@ pub mod rebuild;
 
 pub use lookups::Lookups;
 pub use lookups::copies::Copies;
+pub use merge::batch::{COLUMN_NAME_SEPARATOR, MergeBatch, PackedPayload};
 pub use merge::context::{HashesAlike, MIN_RANGE_ROWS, SilverContext};
 pub use merge::late::{LateLookup, LateRecords};
-pub use merge::lists::{HEAD_ORIGIN, ListHead, element_key, parent_key};
 pub use merge::live_keys::live_keys;
-pub use merge::session::{COLUMN_NAME_SEPARATOR, MergeBatch, MergeSession};
-pub use merge::shared_payloads::PackedPayload;
-pub use merge::versions::NO_VERSION;
+pub use merge::session::MergeSession;
+pub use merge::session::lists::{HEAD_ORIGIN, ListHead, element_key, parent_key};
+pub use merge::session::versions::NO_VERSION;
 pub use read::{current_rows, live_rows, rows_at, rows_between};
-pub use rebuild::verify::conform;
+pub use rebuild::conformance::conform;
 
 #[cfg(test)]
 mod tests;

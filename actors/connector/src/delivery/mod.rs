@@ -19,6 +19,7 @@ pub mod manifest;
 pub mod names;
 mod order;
 mod period;
+mod sample;
 mod survey;
 
 use std::sync::Arc;
@@ -113,7 +114,7 @@ impl Incoming {
 /// What a delivery does.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// Nothing, because the table has its content from this path.
+    /// Nothing, because the table has received its content from this path.
     Copy(String),
     /// Nothing, because this export is later.
     Outdated(String),
@@ -182,6 +183,10 @@ pub fn decide(
 fn outcome(policy: &Policy, ledger: &Ledger, earlier: &Earlier<'_>, file: &Incoming) -> Outcome {
     let is_checked = !policy.is_forced;
     if let Some(original) = is_checked.then(|| earlier.original(policy, file)).flatten() {
+        return Outcome::Copy(original.path.clone());
+    }
+    let corrected = ledger.corrected(&file.path, file.content);
+    if let Some(original) = corrected.filter(|old| is_checked && old.export().is_none()) {
         return Outcome::Copy(original.path.clone());
     }
     let beginning = file.extends.as_ref().map(|location| ledger.records_at(location));

@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::survey::keep_smallest;
+use super::sample::keep_smallest;
 
 /// A day in microseconds.
 const DAY: i64 = 86_400_000_000;

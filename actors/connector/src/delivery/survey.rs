@@ -7,6 +7,7 @@ use lakewright_catalog::records::{Evidence, RecordPeriod};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::period::Times;
+use super::sample::keep_smallest;
 
 /// The records at the start of a file that are surveyed.
 const SURVEYED: u64 = 100_000;
@@ -34,13 +35,6 @@ pub struct Survey {
     column: String,
     /// Its values.
     pub(super) times: Times,
-}
-
-pub(super) fn keep_smallest<T: Ord>(sample: &mut Vec<T>, size: usize) {
-    sample.sort_unstable();
-    sample.dedup();
-    sample.truncate(size);
-    sample.shrink_to_fit();
 }
 
 impl Survey {

@@ -8,11 +8,10 @@ use lakewright_actors::pipeline::subject::FormerColumn;
 use lakewright_actors::services::Services;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{Offsets, Packs};
-use lakewright_proto::ShardId;
+use lakewright_proto::{ShardId, TableId};
 use lakewright_storage::error::Result;
 
 use super::files::unavailable;
-use super::target::Target;
 
 /// What the operations on a tenant's tables have left behind.
 #[derive(Default)]
@@ -22,11 +21,11 @@ pub(super) struct Former {
 }
 
 impl Former {
-    pub fn of(services: &Services, targets: &[Target]) -> Result<Self> {
+    pub fn of(services: &Services, tables: impl Iterator<Item = TableId>) -> Result<Self> {
         let mut packs = BTreeSet::new();
-        for Target { table, .. } in targets {
+        for table in tables {
             let view = services.catalog.view();
-            for operation in view.operations(table.id) {
+            for operation in view.operations(table) {
                 let operation = operation?;
                 packs.extend(operation.pack_before.into_iter().chain(operation.pack_after));
             }

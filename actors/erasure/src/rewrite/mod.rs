@@ -90,7 +90,8 @@ pub async fn erase(
 async fn pass(search: &mut Search) -> Result<()> {
     let tables = search.services.catalog.view().tables(search.tenant)?;
     let targets = Target::all(&search.services, &tables)?;
-    search.former = former::Former::of(&search.services, &targets)?;
+    search.former =
+        former::Former::of(&search.services, targets.iter().map(|target| target.table.id))?;
     search.stored.clear();
     for table in &tables {
         if table.layer == Layer::Bronze {

@@ -7,11 +7,10 @@ use std::time::Duration;
 use async_trait::async_trait;
 use lakewright_catalog::records::{RunScope, Slice};
 use lakewright_connector::access::SourceReach;
-use lakewright_connector::aws;
 use lakewright_connector::suspects::{SET_ASIDE_REASON, Watched};
 use lakewright_connector::{
     Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, Slicing, SourceError,
-    SourceHost, SourceShard, StreamInfo, StreamPlan, config_error,
+    SourceHost, SourceShard, StreamInfo, StreamPlan, aws, config_error,
 };
 use lakewright_proto::{Advise as _, Error, SourceKind, SourcePosition, Step, TenantId};
 use lakewright_storage::object::StoreConfig;
@@ -20,8 +19,8 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::access::check_readable;
 use super::commit::engine::Engine;
+use super::commit::engine::suspects::input;
 use super::commit::reader::FilesReader;
-use super::commit::suspects::input;
 use super::config::{FilesConfig, Format, Mode};
 use super::decide::bookmarks::{BUDGET, Bookmarks, SegmentStore};
 use super::decide::position::Position;

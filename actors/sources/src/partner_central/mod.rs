@@ -9,6 +9,7 @@
 //! - [`plan`] estimates the cost of a run.
 
 pub mod read;
+mod source;
 
 pub(crate) mod api;
 mod config;

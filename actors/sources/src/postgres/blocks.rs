@@ -11,10 +11,10 @@ use std::sync::Arc;
 
 use lakewright_connector::SourceError;
 use lakewright_connector::postgres::retry;
-use serde::{Deserialize, Serialize};
 use tokio_postgres::{Client, Row};
 
 use super::page::Page;
+use super::position::Address;
 use super::server::query_error;
 use super::session::Session;
 use super::table::Table;
@@ -23,18 +23,6 @@ use super::table::Table;
 const MAX_BLOCKS: usize = 4_096;
 /// A block of 8 KiB has fewer rows than this. A smaller page may have to end within a block.
 const BLOCK_ROWS: usize = 300;
-
-/// The first row address that a copy has not read.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-pub struct Address {
-    leaf: u32,
-    file: u32,
-    block: u32,
-    item: u16,
-    /// When the server last reset its statistics, as it does after every crash.
-    #[serde(default)]
-    statistics_since: i64,
-}
 
 /// A table that stores rows.
 struct Leaf {
@@ -190,14 +178,5 @@ impl Blocks {
             false => after_range,
         };
         Ok(page)
-    }
-}
-
-impl Address {
-    /// Returns the address that follows a `ctid` of the same file.
-    fn after(self, ctid: &str) -> Option<Self> {
-        let (block, item) = ctid.strip_prefix('(')?.strip_suffix(')')?.split_once(',')?;
-        let item = item.parse::<u16>().ok()?.checked_add(1)?;
-        Some(Self { block: block.parse().ok()?, item, ..self })
     }
 }

@@ -19,7 +19,6 @@ mod connector;
 mod copied;
 mod definition;
 mod encoding;
-mod key;
 mod page;
 mod pager;
 mod position;

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use lakewright_connector::host::Streams;
 use serde::{Deserialize, Serialize};
 
-use super::blocks::Address;
 use super::definition::{CheckedColumns, Definition};
 use super::server::Snapshot;
 use super::wal::changes::WalPosition;
@@ -107,6 +106,27 @@ impl Position {
         }
         // Verification reads the WAL before the position.
         Some(if self.is_verified(server_started) { self.place.lsn } else { slot.start })
+    }
+}
+
+/// The first row address that a copy has not read.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+pub struct Address {
+    pub(super) leaf: u32,
+    pub(super) file: u32,
+    pub(super) block: u32,
+    pub(super) item: u16,
+    /// When the server last reset its statistics, as it does after every crash.
+    #[serde(default)]
+    pub(super) statistics_since: i64,
+}
+
+impl Address {
+    /// Returns the address that follows a `ctid` of the same file.
+    pub(super) fn after(self, ctid: &str) -> Option<Self> {
+        let (block, item) = ctid.strip_prefix('(')?.strip_suffix(')')?.split_once(',')?;
+        let item = item.parse::<u16>().ok()?.checked_add(1)?;
+        Some(Self { block: block.parse().ok()?, item, ..self })
     }
 }
 

@@ -193,8 +193,8 @@ mod tests {
     //! Tests of stream names and of the choice between a table and its partitions.
 
     use super::*;
-    use crate::postgres::key::KeyColumn;
     use crate::postgres::table::Partition;
+    use crate::postgres::table::key::KeyColumn;
 
     fn table(id: u32, name: &str) -> Table {
         let (schema, name) = ("public".to_owned(), name.to_owned());

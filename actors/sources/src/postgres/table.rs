@@ -1,5 +1,7 @@
 //! A published table, and the queries that read its current rows.
 
+pub(crate) mod key;
+
 use futures::TryStreamExt as _;
 use lakewright_connector::schema::{Money, NativeType, SourceColumn};
 use lakewright_connector::{DeclaredColumn, DeclaredType, SourceError};
@@ -11,8 +13,8 @@ use tokio_postgres::types::Type;
 use tokio_postgres::{Client, SimpleQueryMessage, SimpleQueryRow};
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::key::KeyColumn;
 use super::server::{invalid_text, locked, query_error};
+use key::KeyColumn;
 
 /// The row limit for one page of a copy, followed by the byte limit.
 pub const PAGE_ROWS: usize = 32_000;

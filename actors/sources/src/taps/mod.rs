@@ -9,6 +9,7 @@ mod airbyte;
 mod catalog;
 mod config;
 mod connector;
+mod message;
 mod position;
 mod process;
 mod reader;

@@ -15,9 +15,10 @@ use serde_json::value::RawValue;
 use tokio::time::Instant;
 
 use super::catalog::TapStream;
+use super::message::TapMessage;
 use super::position::Position;
 use super::process::{CONTROL, Process};
-use super::tap::{Tap, TapMessage};
+use super::tap::Tap;
 use super::version::Versions;
 use crate::common::batch::{BatchBuilder, Oversize, Span};
 use crate::common::positions;

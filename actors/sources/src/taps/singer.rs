@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use super::catalog::{TapStream, columns};
-use super::tap::{TapMessage, message_type};
+use super::message::{TapMessage, message_type};
 
 #[derive(Deserialize)]
 struct Message<'a> {

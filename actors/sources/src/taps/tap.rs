@@ -1,6 +1,5 @@
 //! Discovers a configured tap's streams and runs it.
 
-use std::borrow::Cow;
 use std::collections::HashMap;
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -9,8 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use lakewright_connector::names::sanitize;
-use lakewright_connector::python;
-use lakewright_connector::{DeclaredColumn, KeyPath, SourceError};
+use lakewright_connector::{SourceError, python};
 use lakewright_proto::SourceKind;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -19,6 +17,7 @@ use tokio::time::Instant;
 
 use super::catalog::{TapStream, distinguish};
 use super::config::Config;
+use super::message::{Schema, TapMessage};
 use super::process::{Folder, Process, StoredSettings};
 use super::{airbyte, singer};
 use crate::common::rotation::{Credentials, Lease};
@@ -37,38 +36,6 @@ pub enum Protocol {
     Singer,
     /// Airbyte's protocol.
     Airbyte,
-}
-
-/// A parsed line of tap output.
-#[derive(Debug)]
-pub enum TapMessage<'a> {
-    /// A record of the selected stream, with its table version.
-    Record(&'a str, Option<i64>),
-    /// Declares that the table consists only of this version's records.
-    Activate(i64),
-    /// The stream's primary key and columns.
-    Schema(Vec<KeyPath>, Vec<DeclaredColumn>),
-    /// A checkpoint, valid once all preceding records are durable.
-    State(&'a RawValue),
-    /// A record of this other stream.
-    OtherStream(Cow<'a, str>),
-    /// An error reported by the program.
-    Failed(String),
-    /// A message of a type that the protocol does not define.
-    Unknown { kind: String, may_hold_rows: bool },
-    /// A message that is ignored.
-    Other,
-}
-
-/// A stream's primary key and columns.
-type Schema = (Vec<KeyPath>, Vec<DeclaredColumn>);
-
-/// Normalizes a message's type, which is not case-sensitive.
-pub fn message_type(kind: Cow<'_, str>) -> Cow<'_, str> {
-    if kind.bytes().any(|b| b.is_ascii_lowercase()) {
-        return kind.to_ascii_uppercase().into();
-    }
-    kind
 }
 
 impl Protocol {

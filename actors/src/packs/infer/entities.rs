@@ -10,7 +10,7 @@ use lakewright_storage::pack::{Entity, FieldDef, FieldType, OnError, TypeOrigin}
 
 use super::names::distinct;
 use super::paths::path;
-use super::stored::{dropped_names, spelling};
+use super::spellings::{dropped_names, spelling};
 use super::types::field_of;
 use super::{Field, Kind, Table};
 

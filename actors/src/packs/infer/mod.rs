@@ -4,11 +4,13 @@ pub mod divided;
 mod entities;
 pub mod follow;
 pub mod forecast;
+mod identity;
 pub mod keys;
 mod names;
 pub mod nested;
 pub(crate) mod paths;
 pub mod source;
+pub mod spellings;
 pub mod stored;
 mod types;
 

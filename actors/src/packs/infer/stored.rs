@@ -9,15 +9,16 @@ use std::collections::HashSet;
 use lakewright_proto::{Error, Step, invalid};
 use lakewright_storage::pack::draft::{Draft, EntityDraft, Missing};
 use lakewright_storage::pack::{
-    Entity, FieldDef, FieldSource, FieldType, KeyOrigin, KeyScope, Pack, Path, Segment, TypeOrigin,
+    Entity, FieldDef, FieldType, KeyOrigin, KeyScope, Pack, Path, TypeOrigin,
 };
 
 pub use self::again::{source_pack, source_text};
 pub use self::aliases::{alias_in_use, lost_aliases};
 pub use self::revise::Columns;
-use super::keys::Identity;
+use super::identity::Identity;
 use super::keys::naming::is_plausible;
-use super::names::{column_name, essence};
+use super::names::column_name;
+use super::spellings::{dropped_names, path_of, sources, spelling};
 use super::types::{field_of, widen_columns};
 use super::{Field, Table, entities, paths};
 use crate::pipeline::scan::names::fold_name;
@@ -82,38 +83,6 @@ pub fn new_pack(table: &Table, identity: Identity) -> Files {
     let entity = table.entity(identity == Identity::Position);
     // YAML holds every inferred value.
     Draft::new(&table.name, vec![entity]).write(&[]).unwrap_or_default()
-}
-
-/// Reduces a header so that those which would get the same column are equal, such as `Close Date`,
-/// `close/date` and `CloseDate`.
-pub fn spelling(name: &str) -> String {
-    essence(&fold_name(name).replace([' ', '_', '-', '.'], ""))
-}
-
-fn path_of(def: &FieldDef) -> Option<&Path> {
-    let FieldSource::Path(path, _) = &def.source else { return None };
-    Some(path)
-}
-
-/// Returns the top-level fields that a path reads as a whole.
-fn sources(path: &Path) -> impl Iterator<Item = &str> {
-    path.alternatives().filter_map(|way| match way.0.as_slice() {
-        [Segment::Field(name)] => Some(name.as_str()),
-        _ => None,
-    })
-}
-
-/// Returns the spellings of the fields that the user chose not to read.
-pub(super) fn dropped_names(entity: &Entity) -> HashSet<String> {
-    let read: HashSet<&str> =
-        entity.fields().iter().filter_map(path_of).flat_map(sources).collect();
-    entity
-        .known()
-        .iter()
-        .flat_map(sources)
-        .filter(|name| !read.contains(name))
-        .map(spelling)
-        .collect()
 }
 
 /// Formats a path as inference writes it.

@@ -12,8 +12,8 @@ use serde_json::value::RawValue;
 
 use crate::pipeline::PipelineOutput;
 use crate::pipeline::bronze::csv_of;
-use crate::pipeline::entity::Records;
 use crate::pipeline::scan::names::fold_name;
+use crate::pipeline::scanned::Records;
 
 /// Returns the missing columns of each record, or `None` if there are none.
 pub fn of(entity: &Entity, r: &Records<'_>) -> Option<StringArray> {

@@ -2,6 +2,8 @@
 //! uncommitted files, the last few under the table lock. The files are staged in the catalog, and
 //! one command swaps them in. The next attempt discards the stages that a crash leaves.
 
+mod children;
+
 use std::sync::Arc;
 
 use lakewright_catalog::View;
@@ -21,7 +23,6 @@ use lakewright_storage::table::stored_schema::decode_schema;
 use tokio::sync::OwnedMutexGuard;
 
 use super::Progress;
-use super::children::Children;
 use super::reader::{Reader, Validated};
 use super::rejected::RejectedRecords;
 use super::swap::Built;
@@ -33,6 +34,7 @@ use crate::reprocess::scope::{Change, Scope};
 use crate::reprocess::selection::Selection;
 use crate::services::Services;
 use crate::supervision::merge::context::silver_context;
+use children::Children;
 
 /// The backlog, in commits, that is small enough to finish under the table lock.
 const MAX_LOCKED_COMMITS: usize = 16;

@@ -19,7 +19,6 @@
 //!
 //! [`rejected`] writes dead letters for the records that the rebuild removes.
 
-mod children;
 mod job;
 pub(crate) mod reader;
 mod rejected;

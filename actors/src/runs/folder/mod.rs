@@ -24,7 +24,7 @@ use tokio_util::task::AbortOnDropHandle;
 pub use survey::answer;
 use survey::{Folder, names, stored_readers};
 
-use super::source::build_here;
+use super::source::local::build_here;
 use crate::services::Services;
 
 /// How often an open run compares a folder in which no node has files, and any other.

@@ -18,7 +18,7 @@ use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::readers::{Decision, Nodes, Sight, decide};
-use crate::runs::source::build_here;
+use crate::runs::source::local::build_here;
 use crate::services::{FolderPeers, Services};
 
 /// The setting that holds the readers.

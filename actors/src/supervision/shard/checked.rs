@@ -12,9 +12,9 @@ use lakewright_connector::suspects::{Suspects, Watched};
 use lakewright_proto::Error;
 use serde::{Deserialize, Serialize};
 
+use super::foreign::without_foreign;
 use super::midnights::Midnights;
-use super::recopy::without_foreign;
-use super::schema::Validator;
+use super::validator::Validator;
 use crate::error::WorkError;
 use crate::packs::infer::follow::{Evidence, Review, review};
 use crate::pipeline::PipelineOutput;

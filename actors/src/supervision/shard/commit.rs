@@ -8,19 +8,21 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{CommitBronze, Reply};
 use lakewright_catalog::keyspace::Buckets;
 use lakewright_catalog::records::{Delivery, Shard};
-use lakewright_proto::{SourcePosition, TableId};
+use lakewright_proto::{RunId, ShardEpoch, SourcePosition, TableId};
 use lakewright_storage::crash;
-use lakewright_storage::parquet::Span;
+use lakewright_storage::parquet::{Origin, Span};
+use tokio::sync::watch;
 
 use super::draft::{Label, Written};
-use super::gather::Committer;
 use super::intake::siblings;
 use super::split::Files;
+use super::validator::Validator;
 use crate::error::WorkError;
 use crate::handover::buffer::CommittedBatch;
 use crate::handover::credit::Permit;
 use crate::handover::remote::{CommitTicket, RemoteBatch};
 use crate::placement::UnitId;
+use crate::services::Services;
 use crate::tasks::other_nodes;
 
 /// Buffered records and their metadata, ready to commit.
@@ -147,5 +149,29 @@ impl PendingCommit {
             posted.push(services.remote_handover.post(to, outbound));
         }
         Ok(posted)
+    }
+}
+
+/// The context shared by a shard's commits.
+pub(super) struct Committer {
+    pub services: Arc<Services>,
+    pub run: RunId,
+    pub epoch: ShardEpoch,
+    pub pack: String,
+    /// The origin recorded in file footers.
+    pub origin: Origin,
+    /// The last durable position, for the reader to acknowledge.
+    pub durable: watch::Sender<Option<SourcePosition>>,
+}
+
+impl Committer {
+    pub fn new(
+        by: &Validator,
+        epoch: ShardEpoch,
+        durable: watch::Sender<Option<SourcePosition>>,
+    ) -> Self {
+        let (services, pack) = (Arc::clone(&by.services), by.pipeline.pack_hash());
+        let origin = by.shard.origin(&by.run, pack);
+        Self { services, run: by.run.id, epoch, pack: pack.to_owned(), origin, durable }
     }
 }

@@ -12,7 +12,7 @@ use lakewright_connector::delivery::{Arrival, is_stamped};
 use lakewright_proto::{Feature, RunId, ShardId};
 
 use super::checked::Begun;
-use super::schema::Validator;
+use super::validator::Validator;
 use crate::error::WorkError;
 
 /// A delivery that more records may belong to.

@@ -10,7 +10,7 @@ use lakewright_storage::table::{DataFile, StreamCounts, schemas};
 use serde::{Deserialize, Serialize};
 
 use super::open_file::{OpenFile, append, finish, packed_payload};
-use super::schema::Validator;
+use super::validator::Validator;
 use crate::error::WorkError;
 use crate::pipeline::verdict::reject::ReasonCounts;
 use crate::pipeline::{EntityBatch, PipelineOutput};

@@ -14,51 +14,26 @@ use lakewright_catalog::command::{Command, CommitBronze};
 use lakewright_catalog::keyspace::Histories;
 use lakewright_catalog::records::{FollowedPack, Shard};
 use lakewright_connector::{SourceNotice, SourceShard};
-use lakewright_proto::{RunId, ShardEpoch, SourcePosition};
-use lakewright_storage::parquet::Origin;
+use lakewright_proto::SourcePosition;
 use lakewright_storage::silver::COLUMN_NAME_SEPARATOR;
 use lakewright_storage::table::StreamCounts;
-use tokio::sync::watch;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::checked::Begun;
-use super::commit::PendingCommit;
+use super::commit::{Committer, PendingCommit};
 use super::deliveries::Deliveries;
 use super::draft::Draft;
-use super::events::{Checking, ReaderEvent, Receiver};
+use super::events::{ReaderEvent, Receiver};
+use super::part::Checking;
 use super::repeats::Repeats;
-use super::schema::{Mismatch, SchemaGuard, Validator};
+use super::schema::{Mismatch, SchemaGuard};
 use super::split::{Files, Prepared, Split};
 use super::state::{BufferStats, Pressure, is_due};
+use super::validator::Validator;
 use crate::error::WorkError;
 use crate::handover::credit::Permit;
 use crate::pipeline::verdict::missing_columns;
-use crate::services::Services;
 use crate::tasks::blocking;
-
-/// The context shared by a shard's commits.
-pub(super) struct Committer {
-    pub services: Arc<Services>,
-    pub run: RunId,
-    pub epoch: ShardEpoch,
-    pub pack: String,
-    /// The origin recorded in file footers.
-    pub origin: Origin,
-    /// The last durable position, for the reader to acknowledge.
-    pub durable: watch::Sender<Option<SourcePosition>>,
-}
-
-impl Committer {
-    pub fn new(
-        by: &Validator,
-        epoch: ShardEpoch,
-        durable: watch::Sender<Option<SourcePosition>>,
-    ) -> Self {
-        let (services, pack) = (Arc::clone(&by.services), by.pipeline.pack_hash());
-        let origin = by.shard.origin(&by.run, pack);
-        Self { services, run: by.run.id, epoch, pack: pack.to_owned(), origin, durable }
-    }
-}
 
 /// Buffers and commits records until the reader closes the channel or the pack no longer fits.
 pub(super) async fn commit_loop(

@@ -6,7 +6,7 @@ use lakewright_connector::suspects::FILE_SET_ASIDE;
 use lakewright_connector::{SourceNotice, is_damage};
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::schema::Validator;
+use super::validator::Validator;
 use crate::error::WorkError;
 
 impl Validator {

@@ -27,13 +27,15 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use super::commit::Committer;
 use super::events::{self, ReaderEvent};
 use super::export::Export;
-use super::gather::{Committer, commit_loop};
+use super::gather::commit_loop;
 use super::message::ShardEnd;
 use super::recopy;
-use super::schema::{Mismatch, SchemaGuard, Validator};
+use super::schema::{Mismatch, SchemaGuard};
 use super::split::Splitter;
+use super::validator::Validator;
 use super::waits::{SLOW_STEP, WaitReporter};
 use crate::error::WorkError;
 use crate::handover::credit::Permit;

@@ -21,7 +21,7 @@ use lakewright_storage::parquet::FileReader;
 use lakewright_storage::silver::MergeBatch;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
-use super::schema::Validator;
+use super::validator::Validator;
 use crate::error::WorkError;
 use crate::packs::infer::keys::{COMBINE, KeyCheck};
 use crate::pipeline::PipelineOutput;

@@ -105,7 +105,7 @@ pub(crate) async fn run(ctx: &Context, args: ConnectArgs) -> Result<(), Error> {
     }
     done.notices.iter().for_each(|notice| ctx.out.remark(notice));
     if done.runs.is_empty() {
-        return super::run::list(&ctx, &[], "no run was started");
+        return super::run_report::list(&ctx, &[], "no run was started");
     }
     if done.runs.len() > 1 {
         ctx.out.hint("figures appear as streams finish; the runs continue if you press Ctrl-C");

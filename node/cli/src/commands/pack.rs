@@ -1,6 +1,7 @@
 //! `lakewright pack`.
 
 mod bundle;
+pub(crate) mod pack_diff;
 pub(super) mod plan;
 pub(super) mod rates;
 pub(super) mod settings;
@@ -18,7 +19,7 @@ use lakewright_storage::nearest::suggestion;
 use lakewright_storage::pack::{MARTS, RATES};
 use serde_json::{Value, json};
 
-use super::{load, pack_diff, pack_drift};
+use super::{load, pack_drift};
 use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::suggestions::{What, explain_with_suggestions};

@@ -15,9 +15,9 @@ use lakewright_server::platform::terminal::printable;
 use serde_json::Value;
 use tonic::{Code, Status, Streaming};
 
+use super::run_report;
 use crate::Context;
 use crate::client::{Admin, explain};
-use crate::commands::run;
 use crate::output::{Format, views};
 
 /// Maximum consecutive disconnects without receiving a message.
@@ -53,14 +53,14 @@ pub(crate) async fn follow(
         );
     }
     if ctx.out.format() == Format::Json {
-        runs.iter().for_each(|run| run::warn_of_losses(ctx, run));
+        runs.iter().for_each(|run| run_report::warn_of_losses(ctx, run));
         ctx.out
             .json(&runs.iter().zip(&ended).map(|(r, p)| with_alerts(views::run(r), p)).collect())?;
     } else {
         match runs.as_slice() {
-            [only] => run::show(ctx, only)?,
+            [only] => run_report::show(ctx, only)?,
             several => {
-                run::list(ctx, several, "")?;
+                run_report::list(ctx, several, "")?;
                 ctx.out.hint(&format!("for details: lakewright run show{} ID", ctx.tenant_flag()));
             }
         }

@@ -1,5 +1,7 @@
 //! `lakewright sql`: runs statements over Flight SQL.
 
+mod prompt;
+
 use std::io::{IsTerminal as _, Read as _};
 use std::path::{Path, PathBuf};
 
@@ -92,7 +94,7 @@ async fn execute(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
             let info = begin(&mut client, query).await?;
             show(&mut client, info, ctx.out, args.max_rows).await
         }
-        None => Box::pin(super::prompt::run(client, ctx.out, args.max_rows)).await,
+        None => Box::pin(prompt::run(client, ctx.out, args.max_rows)).await,
     }
 }
 

@@ -8,8 +8,7 @@ use lakewright_connector::delivery::{
 use lakewright_proto::Error;
 
 use super::Job;
-use crate::decode::groups::full_path;
-use crate::decode::input::Input;
+use crate::decode::input::{Input, full_path};
 use crate::invalid;
 
 /// What the members of an archive do to each other.

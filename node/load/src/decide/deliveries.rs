@@ -20,8 +20,8 @@ use xxhash_rust::xxh3::Xxh3;
 use super::archives::Members;
 use super::entries::{digest, name_inputs, source};
 use super::{Examined, Job};
-use crate::decode::groups::{Group, full_path};
-use crate::decode::input::Input;
+use crate::decode::groups::Group;
+use crate::decode::input::{Input, full_path};
 use crate::destination::{Destination, stream};
 use crate::find::read_error;
 use crate::invalid;
@@ -245,6 +245,9 @@ impl Job<'_> {
         let mut firsts = members.iter().map(|indexes| &group.inputs[indexes[0]]).zip(&files);
         policy.is_forced |= firsts
             .all(|(input, file)| input.corrected().is_some() || self.rereads(&ledger, input, file));
+        // A replaced file can take its place back.
+        let is_corrected = |file: &Incoming| ledger.corrected(&file.path, file.content).is_some();
+        policy.is_forced |= to.replaced_file.is_some() && files.iter().all(is_corrected);
         // Later files are compared with a replacement, which confirms no rule.
         if policy.needs_survey(files.len()) || to.replaced_file.is_some() {
             for (file, indexes) in files.iter_mut().zip(&members) {
@@ -264,6 +267,11 @@ impl Job<'_> {
             let shown = group.inputs[members[decided.files[0]][0]].shown();
             let records = decided.files.iter().map(|at| files[*at].records).sum();
             match &decided.outcome {
+                Outcome::Copy(_) if is_corrected(first) => {
+                    let notice = format!("skipped {shown}: another file has replaced it")
+                        .advise("; pass {} to load it again", [Step::Reload]);
+                    found.notices.push(self.client.text(notice));
+                }
                 Outcome::Copy(_) => copies.push(shown),
                 Outcome::Outdated(later) => {
                     let notice = format!("skipped {shown}: {later} is a later export")

@@ -3,7 +3,8 @@
 use lakewright_connector::delivery::Listed;
 
 use super::Job;
-use crate::decode::groups::{Group, full_path};
+use crate::decode::groups::Group;
+use crate::decode::input::full_path;
 use crate::destination::Destination;
 use crate::find::file_name;
 

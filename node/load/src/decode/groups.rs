@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use lakewright_actors::packs::infer::keys::naming::{is_descriptive, own_key, plural_subject};
-use lakewright_actors::packs::infer::stored::{Stored, spelling};
+use lakewright_actors::packs::infer::spellings::spelling;
+use lakewright_actors::packs::infer::stored::Stored;
 use lakewright_actors::packs::infer::{
     FormatHints, Inference, distinct, stream_table_name, table_name,
 };
@@ -19,7 +20,7 @@ use lakewright_sources::files::{
 };
 use serde_json::{Value, json};
 
-use super::input::{DAMAGED_FILE, Input};
+use super::input::{DAMAGED_FILE, Input, full_path};
 use super::json_lists::{self, Recorded, table_of_list};
 use crate::client::Client;
 use crate::find::arguments::may_have_records;
@@ -123,13 +124,6 @@ async fn inputs(
         }
     }
     inputs
-}
-
-/// Returns an input's path on the client, followed by its path in the archive.
-pub(crate) fn full_path(input: &Input) -> PathBuf {
-    let mut path = PathBuf::from(given(&input.file.origin.path).unwrap_or(input.shown()));
-    path.extend(&input.member);
-    path
 }
 
 /// Names the table of a single input.

@@ -1,12 +1,14 @@
 //! Reads the user's files with the same reader as a connector.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use async_trait::async_trait;
 use lakewright_actors::runs::source::build_source;
 use lakewright_catalog::command::Command;
-use lakewright_catalog::records::{Alert, Evidence, Export, RecordSet};
-use lakewright_catalog::records::{QuotaGrant, QuotaRequest, RunScope};
+use lakewright_catalog::records::{
+    Alert, Evidence, Export, QuotaGrant, QuotaRequest, RecordSet, RunScope,
+};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::delivery::{FileEvent, Policy, Target};
 use lakewright_connector::records_path::{Paths, RecordsPath};
@@ -26,6 +28,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use crate::find::{LocalFile, file_name};
 use crate::host::Lake;
+use crate::options::given;
 use crate::{internal, invalid};
 
 /// The reason of the error for a file that cannot be read in full.
@@ -278,4 +281,11 @@ impl SourceHost for LocalHost {
     async fn known(&self, _: Rows<'_>) -> Result<Known, SourceError> {
         Ok(Known::new())
     }
+}
+
+/// Returns an input's path on the client, followed by its path in the archive.
+pub(crate) fn full_path(input: &Input) -> PathBuf {
+    let mut path = PathBuf::from(given(&input.file.origin.path).unwrap_or(input.shown()));
+    path.extend(&input.member);
+    path
 }

@@ -9,8 +9,7 @@ use lakewright_connector::records_path::{ALL_LISTS, WHOLE_DOCUMENT};
 use lakewright_proto::{Error, Layer};
 use serde_json::{Value, json};
 
-use super::groups::full_path;
-use super::input::Input;
+use super::input::{Input, full_path};
 use crate::invalid;
 use crate::options::given;
 

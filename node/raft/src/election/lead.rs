@@ -10,7 +10,6 @@ use openraft::metrics::RaftServerMetrics;
 use openraft::type_config::alias::WatchReceiverOf;
 use openraft::{Instant as _, ServerState};
 
-use super::leadership::TICK;
 use crate::machine::Raft;
 use crate::types::TypeConfig;
 
@@ -127,3 +126,7 @@ impl LeaderTracker {
         }
     }
 }
+
+/// The interval between checks. Timeouts count ticks so that a stalled process does not suspect a
+/// healthy leader.
+pub(crate) const TICK: Duration = Duration::from_millis(50);

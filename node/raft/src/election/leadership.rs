@@ -9,15 +9,12 @@ use openraft::ServerState;
 use openraft::async_runtime::WatchReceiver as _;
 use tokio::sync::RwLock;
 
-use super::lead::LeaderTracker;
+use super::lead::{LeaderTracker, TICK};
 use super::vote_guard::VoteGuard;
 use crate::machine::Raft;
 
 /// The heartbeat interval. Several can be lost before an election starts.
 pub(crate) const HEARTBEAT: Duration = Duration::from_millis(350);
-/// The interval between checks. Timeouts count ticks so that a stalled process does not suspect a
-/// healthy leader.
-pub(crate) const TICK: Duration = Duration::from_millis(50);
 
 /// What the network observes of leaders and elections.
 #[derive(Clone, Default)]

@@ -2,5 +2,7 @@
 
 pub mod codec;
 pub mod network;
+mod peer;
 pub mod port;
 mod snapshot;
+pub(crate) mod transport;

@@ -9,7 +9,7 @@ use tokio::fs::File;
 use tokio::io::{AsyncReadExt as _, AsyncSeekExt as _, AsyncWriteExt as _};
 
 use super::codec::{self, Call, SnapshotAnswer, SnapshotChunk};
-use super::network::Peer;
+use super::peer::Peer;
 use crate::snapshot::SnapshotDir;
 use crate::types::{NamedSnapshot, Snapshot, Vote};
 

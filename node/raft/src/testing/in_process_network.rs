@@ -14,7 +14,7 @@ use tokio::sync::Notify;
 
 use super::memory_state::MemoryState;
 use crate::rpc::codec::{self, Call};
-use crate::rpc::network::{RaftTransport, TransportError};
+use crate::rpc::transport::{RaftTransport, TransportError};
 use crate::types::TypeConfig;
 use crate::{RaftNode, RaftOptions, RaftPort, RaftRuntime};
 

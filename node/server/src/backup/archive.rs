@@ -14,6 +14,7 @@ use lakewright_storage::paths::{BACKUP_ROOT, Key};
 use sha2::{Digest as _, Sha256};
 
 use super::record::{Backup, Part};
+use super::task::blocking;
 
 /// Part size. One part is held in memory at a time.
 const PART_BYTES: u64 = 8 << 20;
@@ -28,14 +29,6 @@ fn damaged(what: impl std::fmt::Display) -> Error {
 
 fn disk(what: &str, e: impl std::fmt::Display) -> Error {
     Error::new(ErrorCode::Unavailable, format!("{what}: {e}"))
-}
-
-pub(super) async fn blocking<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, Error> + Send + 'static,
-) -> Result<T, Error> {
-    tokio::task::spawn_blocking(work)
-        .await
-        .map_err(|e| Error::new(ErrorCode::Internal, format!("backup task failed: {e}")))?
 }
 
 /// Reads the header of a catalog snapshot and rewinds the file.

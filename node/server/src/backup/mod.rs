@@ -15,6 +15,7 @@ pub mod record;
 pub mod scheduler;
 pub mod segment;
 pub mod survivor;
+mod task;
 pub mod unfinished;
 mod verify;
 

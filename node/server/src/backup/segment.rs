@@ -12,7 +12,7 @@ use lakewright_storage::StorageError;
 use lakewright_storage::object::Store;
 
 use super::Backup;
-use super::archive::blocking;
+use super::task::blocking;
 
 const ROOT: &str = "_lakewright/journal";
 /// Holds the name of the latest segment, whose loss would otherwise leave no trace.

@@ -13,7 +13,7 @@ use lakewright_proto::{Advise as _, Message, NodeId, Step, TenantId};
 use lakewright_raft::RaftMetaLog;
 use parking_lot::Mutex;
 
-use super::clock::Reading;
+use super::clock_reading::Reading;
 use crate::config::Config;
 
 /// A node stays ready for this long without a leader, so that an election does not affect clients.

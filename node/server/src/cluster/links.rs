@@ -22,7 +22,7 @@ use super::barrier::Barrier;
 use super::catalog_state::{CatalogState, RaftProposer};
 use super::forwarding::ForwardedEndpoint;
 use super::health::Health;
-use super::heartbeat::HeartbeatTracker;
+use super::heartbeat_tracker::HeartbeatTracker;
 use super::log::ClusterLog;
 use super::membership::incarnation::Incarnation;
 use super::membership::moved::Locator;
@@ -31,13 +31,13 @@ use super::membership::{join, resync, witness};
 use super::peer_status::PeerStatus;
 use super::peers::{Peers, SharedPeers};
 use super::query_workers::WorkerEndpoint;
-use super::quorum::Voting;
 use super::server::PeerService;
 use super::startup_retry::wait_for;
+use super::tls_files::certificates;
+use super::voting::Voting;
 use crate::config::Config;
 use crate::options::store_config;
 use crate::secrets::KeyRing;
-use crate::tls::peers::{PeerFiles, PeerTls};
 
 /// Delay between attempts to announce this node.
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);
@@ -110,18 +110,6 @@ pub fn advertised(config: &Config, listener: SocketAddr) -> String {
         Some(host) => format!("{host}:{}", listener.port()),
         None => listener.to_string(),
     }
-}
-
-/// Loads the peer TLS certificates, if configured. Blocks on disk.
-///
-/// # Errors
-/// Fails if they are unreadable or invalid.
-pub fn certificates(config: &Config) -> Result<Option<PeerTls>, Error> {
-    let c = &config.cluster;
-    let (Some(cert), Some(key), Some(ca)) = (c.cert.clone(), c.key.clone(), c.ca.clone()) else {
-        return Ok(None);
-    };
-    PeerTls::new(config.node.id, PeerFiles { cert, key, ca }).map(Some)
 }
 
 /// Returns the addresses of the members other than `id`. The leader is first, as others may be down.
@@ -309,7 +297,7 @@ pub async fn open(
         twin = locator.publish(claim) => return Err(twin),
         ready = async { tokio::try_join!(wait_for(&raft, "its cluster", catch_up), announce(id, &here, &peers, &request)) } => drop(ready?),
         old = witness::verify_disk(config, &instance, &raft) => return Err(old),
-        over = incarnation.wait_until_restored(&store) => return Err(over),
+        over = incarnation.wait_until_restored(|mine| store.is_at(mine)) => return Err(over),
     };
     // The node has caught up with a leader elected by others, so it can safely vote.
     raft.vote_guard().end();

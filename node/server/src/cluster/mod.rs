@@ -17,11 +17,13 @@
 pub mod barrier;
 pub mod catalog_state;
 pub mod clock;
+mod clock_reading;
 pub(crate) mod folders;
 pub mod forwarding;
 pub mod fresh;
 pub mod health;
 pub mod heartbeat;
+mod heartbeat_tracker;
 pub mod leader;
 pub mod links;
 pub mod log;
@@ -36,6 +38,8 @@ pub mod server;
 pub mod startup_retry;
 #[cfg(test)]
 mod tests;
+mod tls_files;
+mod voting;
 
 use std::time::Duration;
 

@@ -3,16 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use futures::future::join_all;
-use lakewright_actors::services::Services;
-use lakewright_api::cluster::{BeatRequest, Known};
+use lakewright_api::cluster::{Known, Refusal};
 use lakewright_catalog::records::NodeRecord;
 use lakewright_proto::ConnectorId;
 use parking_lot::Mutex;
-
-use super::heartbeat::{RESPONSE_TIMEOUT, refusals};
-use super::links::Links;
-use super::peers::within;
 
 /// The latest peer status known to this node.
 #[derive(Debug, Default)]
@@ -20,7 +14,7 @@ pub struct PeerStatus {
     /// The status of each node, as reported by the leader.
     pub(super) known: Mutex<Vec<Known>>,
     /// Nodes that were unreachable while there was no leader.
-    silent: Mutex<BTreeSet<u64>>,
+    pub(super) silent: Mutex<BTreeSet<u64>>,
 }
 
 impl PeerStatus {
@@ -65,19 +59,6 @@ impl PeerStatus {
     }
 }
 
-/// Probes the other nodes while there is no leader.
-pub(super) async fn probe_peers(services: &Services, links: &Links) {
-    let beat_request = BeatRequest { node: services.node.0, ..Default::default() };
-    let others = links.members.roll().nodes.into_iter().filter(|(id, _)| *id != services.node.0);
-    let requests = others.map(|(id, node)| {
-        let beat_request = beat_request.clone();
-        async move {
-            let answers = match links.peers.to(&node.rpc_addr) {
-                Ok(mut client) => within(RESPONSE_TIMEOUT, client.beat(beat_request)).await.is_ok(),
-                Err(_) => false,
-            };
-            (!answers).then_some(id)
-        }
-    });
-    *links.news.silent.lock() = join_all(requests).await.into_iter().flatten().collect();
+pub(super) fn refusals(all: &[Refusal]) -> Vec<(ConnectorId, u64)> {
+    all.iter().filter_map(|r| Some((r.connector.parse().ok()?, r.version))).collect()
 }

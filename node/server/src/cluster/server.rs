@@ -19,7 +19,7 @@ use tonic::transport::server::TcpIncoming;
 use tonic::{Request, Response, Status};
 
 use super::forwarding::ForwardedEndpoint;
-use super::heartbeat::HeartbeatTracker;
+use super::heartbeat_tracker::HeartbeatTracker;
 use super::membership::duplicates::NodeIdentity;
 use super::membership::incarnation::Incarnation;
 use super::membership::one_store::OwnStore;

@@ -3,14 +3,14 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use figment::value::{Dict, Map, Value};
-use figment::{Figment, Metadata, Profile, Provider};
+use figment::Figment;
+use figment::value::{Dict, Value};
 use lakewright_storage::nearest::nearest;
 
+use super::layer::{Layer, Reader, SettingError};
 use super::nodes;
 use super::sections::{Config, SECTIONS};
 use super::validate::validate;
-use super::value::Setting;
 
 /// Variables with this prefix are settings: `LAKEWRIGHT__SECTION__KEY`.
 pub const ENV_PREFIX: &str = "LAKEWRIGHT__";
@@ -24,27 +24,6 @@ pub struct Sources {
     pub env: Vec<(String, String)>,
     /// `section.key` and value, from the command line.
     pub flags: Vec<(String, String)>,
-}
-
-/// One configuration error.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SettingError {
-    /// The file, or `environment`, `command line`, `defaults`.
-    pub file: String,
-    /// The `section.key`, or empty if the error concerns the whole file.
-    pub key: String,
-    /// The problem and its remedy.
-    pub reason: String,
-}
-
-impl fmt::Display for SettingError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.key.is_empty() {
-            write!(f, "{}: {}", self.file, self.reason)
-        } else {
-            write!(f, "{}: {}: {}", self.file, self.key, self.reason)
-        }
-    }
 }
 
 /// All errors in a configuration.
@@ -113,47 +92,6 @@ pub fn load(sources: &Sources) -> Result<Config, ConfigError> {
     match config {
         Some(config) if faults.is_empty() => Ok(config),
         _ => Err(ConfigError { faults }),
-    }
-}
-
-/// Reads merged settings and records errors.
-pub(super) struct Reader<'a> {
-    figment: &'a Figment,
-    faults: &'a mut Vec<SettingError>,
-}
-
-impl Reader<'_> {
-    /// Returns a setting's value, or records an error.
-    pub(super) fn take<T: Setting>(&mut self, section: &str, key: &str) -> Option<T> {
-        let path = format!("{section}.{key}");
-        let read = match self.figment.find_value(&path) {
-            Ok(v) => T::from_value(&v),
-            Err(e) => Err(e.to_string()),
-        };
-        read.map_err(|reason| self.fault(&path, reason)).ok()
-    }
-
-    fn fault(&mut self, key: &str, reason: String) {
-        let file = self
-            .figment
-            .find_metadata(key)
-            .map_or_else(|| "defaults".to_owned(), |m| m.name.to_string());
-        self.faults.push(SettingError { file, key: key.to_owned(), reason });
-    }
-}
-
-pub(super) struct Layer {
-    pub name: String,
-    pub dict: Dict,
-}
-
-impl Provider for Layer {
-    fn metadata(&self) -> Metadata {
-        Metadata::named(self.name.clone())
-    }
-
-    fn data(&self) -> Result<Map<Profile, Dict>, figment::Error> {
-        Ok(Map::from([(Profile::Default, self.dict.clone())]))
     }
 }
 

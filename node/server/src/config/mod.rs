@@ -3,6 +3,7 @@
 
 mod caches;
 mod joining;
+mod layer;
 mod load;
 mod network;
 mod nodes;
@@ -16,7 +17,8 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 pub use caches::Caches;
-pub use load::{ConfigError, ENV_PREFIX, SettingError, Sources, load};
+pub use layer::SettingError;
+pub use load::{ConfigError, ENV_PREFIX, Sources, load};
 pub use sections::{
     AdminSection, CatalogSection, ClusterSection, Config, EmbeddingsSection, FlightSection,
     IngestSection, Key, KeysSection, LogSection, MetricsSection, NodeSection, RestartSection,

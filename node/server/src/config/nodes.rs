@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use figment::value::Value;
 
-use super::load::{Layer, SettingError};
+use super::layer::{Layer, SettingError};
 
 /// Extracts the per-node layers from a file, keyed by node ID.
 pub(super) fn take(file: &mut Layer, faults: &mut Vec<SettingError>) -> BTreeMap<String, Layer> {

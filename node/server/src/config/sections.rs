@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use lakewright_storage::network::HostRule;
 
-use super::load::Reader;
+use super::layer::Reader;
 use super::units::ByteSize;
 use super::value::{LogFormat, SecretText};
 

@@ -13,7 +13,7 @@ use lakewright_proto::quote;
 use super::lineage::{Lineage, Table};
 use super::model::Draft;
 use super::rates::{Rule, first_of};
-use super::source::{Shape, Source};
+use super::source::{MartQuery, Shape, Source};
 use crate::definitions::{CURRENCY, RateCheck};
 use crate::parse::sql::Sql;
 use crate::parse::values::TableName;
@@ -21,17 +21,6 @@ use crate::parse::values::TableName;
 /// The currency of a row, if there is no rate for it.
 const UNKNOWN_CURRENCY: &str = "CASE WHEN upper(CAST(currency AS TEXT)) NOT IN \
     (SELECT r.currency FROM system.rates AS r) THEN nullif(nullif(upper(CAST(currency AS TEXT)), ''), 'USD') END";
-
-/// The query of a mart whose pack does not declare its rules.
-#[derive(Debug)]
-pub(super) struct MartQuery {
-    pub(super) pack: String,
-    pub(super) lineage: Lineage,
-    pub(super) tables: BTreeSet<Table>,
-    /// Whether it is an edited built-in mart from before version 2.0. Its columns in USD omit amounts
-    /// instead of becoming null, so any of their values may be incomplete.
-    pub(super) omits_amounts: bool,
-}
 
 /// Finds the rules of tables.
 pub(super) struct Tracer<'a> {

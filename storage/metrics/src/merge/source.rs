@@ -11,8 +11,7 @@ use sqlparser::dialect::GenericDialect;
 use sqlparser::parser::Parser;
 
 use super::conversions;
-use super::copies::MartQuery;
-use super::lineage::{Lineage, tables_in};
+use super::lineage::{Lineage, Table, tables_in};
 use super::rates::Rule;
 use crate::definitions::{Fault, is_builtin};
 use crate::parse::Parsed;
@@ -202,4 +201,15 @@ fn output(body: &SetExpr) -> Option<BTreeSet<String>> {
             _ => return None,
         };
     }
+}
+
+/// The query of a mart whose pack does not declare its rules.
+#[derive(Debug)]
+pub(super) struct MartQuery {
+    pub(super) pack: String,
+    pub(super) lineage: Lineage,
+    pub(super) tables: BTreeSet<Table>,
+    /// Whether it is an edited built-in mart from before version 2.0. Its columns in USD omit amounts
+    /// instead of becoming null, so any of their values may be incomplete.
+    pub(super) omits_amounts: bool,
 }

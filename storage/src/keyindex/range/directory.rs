@@ -18,7 +18,8 @@ use super::BLOCK_ROWS;
 use super::varint::{put, take};
 use crate::keyindex::entry::Key;
 use crate::keyindex::id::record_id;
-use crate::keyindex::names::{KeyParts, Series};
+use crate::keyindex::key_parts::KeyParts;
+use crate::keyindex::names::Series;
 use crate::keyindex::ordinals::Ordinals;
 use crate::keyindex::v2::{seal, unseal};
 

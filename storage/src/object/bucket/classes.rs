@@ -7,8 +7,8 @@ use aws_sdk_s3::types::MetadataDirective;
 use lakewright_proto::{Error, ErrorCode, Step, boxed};
 
 use super::lifecycle::{Lake, versioning_warning};
-use super::s3;
 use super::uploads::Uploads;
+use super::{cause, s3};
 
 /// A client for one batch of moves. Its credentials are not renewed.
 pub struct Classes {
@@ -80,7 +80,7 @@ fn escape(path: &str) -> String {
 }
 
 fn cause<E: ProvideErrorMetadata + std::error::Error + 'static>(e: &SdkError<E>) -> String {
-    e.code().map_or_else(|| s3::root_cause(e), str::to_owned)
+    e.code().map_or_else(|| cause::root_cause(e), str::to_owned)
 }
 
 fn failure(key: &str, why: &str) -> Error {

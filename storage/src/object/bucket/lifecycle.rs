@@ -8,7 +8,7 @@ use aws_sdk_s3::types::{
 };
 use lakewright_proto::{Error, ErrorCode};
 
-use super::s3::root_cause;
+use super::cause::root_cause;
 
 /// Maximum pages to list. A bucket has at most 1,000 configurations.
 const PAGES: usize = 100;

@@ -1,6 +1,7 @@
 //! S3 addressing, startup checks and cleanup of abandoned uploads.
 
 pub mod address;
+mod cause;
 pub mod classes;
 pub(crate) mod http;
 pub(crate) mod lifecycle;

@@ -11,6 +11,7 @@ use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey, Checksum, 
 use object_store::{BackoffConfig, Certificate, ClientOptions, RetryConfig};
 
 use super::address::Address;
+use super::cause::root_cause;
 use super::http::{Connector, RestrictedConnector};
 use super::lifecycle::{self, Lake};
 use crate::error::{Result, StorageError};
@@ -246,12 +247,4 @@ where
             ),
         ),
     }
-}
-
-pub(crate) fn root_cause(e: &dyn std::error::Error) -> String {
-    let mut cause = e;
-    while let Some(next) = cause.source() {
-        cause = next;
-    }
-    cause.to_string()
 }

@@ -8,7 +8,7 @@ use futures::stream::{self, StreamExt as _};
 use lakewright_proto::{Error, ErrorCode};
 use object_store::aws::AmazonS3;
 
-use super::s3;
+use super::{cause, s3};
 use crate::error::Result;
 use crate::object::config::StoreConfig;
 
@@ -94,7 +94,7 @@ impl Uploads {
         E: ProvideErrorMetadata + std::error::Error + 'static,
         R: std::fmt::Debug,
     {
-        let why = e.code().map_or_else(|| s3::root_cause(e), str::to_owned);
+        let why = e.code().map_or_else(|| cause::root_cause(e), str::to_owned);
         Error::new(
             ErrorCode::Unavailable,
             format!(

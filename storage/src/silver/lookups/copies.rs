@@ -11,7 +11,7 @@ use arrow_schema::DataType;
 
 use super::{Field, Lookups, Tuples, each_tuple};
 use crate::error::Result;
-use crate::silver::merge::session::column;
+use crate::silver::merge::batch::column;
 use crate::table::BucketState;
 
 /// The ways in which one lookup reaches removed rows.

@@ -177,7 +177,7 @@ impl Lookups {
                 continue;
             };
             columns[rows.schema_ref().index_of(own)?] =
-                Arc::clone(super::merge::session::column(&rows, &field.name)?);
+                Arc::clone(super::merge::batch::column(&rows, &field.name)?);
             is_same = false;
         }
         if is_same {

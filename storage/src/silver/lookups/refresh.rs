@@ -16,10 +16,11 @@ use crate::deletion_vector;
 use crate::error::{Result, StorageError};
 use crate::keyindex::record_id;
 use crate::paths::Month;
+use crate::silver::merge::batch::{column, key};
 use crate::silver::merge::context::SilverContext;
 use crate::silver::merge::key_state::Place;
 use crate::silver::merge::open_files::{Rows, span};
-use crate::silver::merge::session::{MergeSession, column, key};
+use crate::silver::merge::session::MergeSession;
 use crate::silver::read::{current_rows, current_rows_at};
 use crate::table::{BucketState, DataFile};
 
@@ -63,7 +64,7 @@ impl MergeSession {
                     places.by_ref().take(batch.num_rows()).map(|r| r as u32).collect();
                 let batch = lookups.fill_record_columns(
                     &batch.schema(),
-                    crate::silver::rebuild::verify::conform(&batch, &self.context.schema)?,
+                    crate::silver::rebuild::conformance::conform(&batch, &self.context.schema)?,
                 )?;
                 written += self.refresh_batch(&lookups, &file, batch, &places).await?;
                 if written >= MAX_ROWS {

@@ -12,8 +12,9 @@ use lakewright_proto::{CommitSeq, FileId};
 use roaring::RoaringTreemap;
 use xxhash_rust::xxh3::{xxh3_128, xxh3_128_with_seed};
 
+use super::batch::{MergeBatch, column};
 use super::key_state::Place;
-use super::session::{MergeBatch, MergeSession, column};
+use super::session::MergeSession;
 use crate::error::Result;
 use crate::keyindex::Key;
 use crate::silver::read::rows_at;

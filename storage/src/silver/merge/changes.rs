@@ -2,6 +2,8 @@
 //! after images. With `versions: all`, every other row of the new files is added as a version.
 //! Rows are read back from the files instead of being buffered.
 
+mod splice;
+
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 use std::sync::Arc;
@@ -15,17 +17,17 @@ use futures::{FutureExt as _, StreamExt as _, TryStreamExt};
 use lakewright_proto::{CommitSeq, FileId};
 use roaring::{RoaringBitmap, RoaringTreemap};
 
-use super::appends::Appends;
+use super::appended::Appends;
 use super::context::SilverContext;
 use super::key_state::{KeyState, Place};
 use super::open_files::span;
-use super::splice::splice;
 use crate::error::{Result, StorageError};
 use crate::parquet::{FileWriter, Profile, Span, repeated};
 use crate::paths::{Month, SilverPart};
 use crate::silver::read::{prefetch, select};
 use crate::table::adapt::convert;
 use crate::table::{BucketState, DataFile};
+use splice::splice;
 
 /// Number of re-encoded rows above which change files are written in parallel.
 const ROWS_PER_FILE: usize = 5_000;

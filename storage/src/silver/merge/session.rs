@@ -1,5 +1,10 @@
 //! A merge session, which applies batches to a bucket and produces a delta to commit.
 
+mod appends;
+mod kept_columns;
+pub(crate) mod lists;
+pub(crate) mod versions;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -7,21 +12,20 @@ use arrow::compute::take_record_batch;
 use arrow_array::cast::AsArray;
 use arrow_array::types::{Int64Type, TimestampMicrosecondType};
 use arrow_array::{
-    Array as _, ArrayRef, FixedSizeBinaryArray, Int64Array, RecordBatch, StringArray,
-    TimestampMicrosecondArray, UInt32Array,
+    Array as _, FixedSizeBinaryArray, Int64Array, RecordBatch, TimestampMicrosecondArray,
+    UInt32Array,
 };
 use lakewright_proto::{CommitSeq, FileId, RecordAddress, RecordOperation, ShardId, boxed};
 use roaring::RoaringTreemap;
 
-use super::appends::Appends;
+use super::appended::Appends;
+use super::batch::{MergeBatch, column, key};
 use super::changes::SourceKeys;
 use super::context::SilverContext;
-use super::kept_columns::WrittenRows;
 use super::key_state::{Incoming, KeyState, Place};
 use super::late::LateRecords;
-use super::lists::LastHead;
 use super::open_files::{Files, RowLocation, Rows, span};
-use super::shared_payloads::{AlignedRows, PackedPayload};
+use super::shared_payloads::AlignedRows;
 use super::slots::Slots;
 use crate::error::{Result, StorageError};
 use crate::keyindex::{Entry, Key, KeyIndex, NameColumns, Names, Ordinals, State};
@@ -29,29 +33,8 @@ use crate::parquet::file_schema;
 use crate::paths::Month;
 use crate::table::schemas::PAYLOAD;
 use crate::table::{BucketState, OutcomeCounts};
-
-/// Separates the column names in [`MergeBatch::missing`].
-pub const COLUMN_NAME_SEPARATOR: &str = "\n";
-
-/// Accepted rows of one Bronze commit, in offset order.
-#[derive(Clone, Debug)]
-pub struct MergeBatch {
-    /// Rows in the table's schema; `_commit_seq` and `_partition_at` are set by the merge.
-    pub rows: RecordBatch,
-    /// The key of each row.
-    pub keys: FixedSizeBinaryArray,
-    /// The version of each row.
-    pub versions: Int64Array,
-    /// The operation of each row.
-    pub operations: Vec<RecordOperation>,
-    /// Hash of each row's typed content.
-    pub content_hash: Vec<u128>,
-    /// The compressed payloads, shared with Bronze.
-    pub payload: Option<PackedPayload>,
-    /// The columns omitted by each row's source file, separated by [`COLUMN_NAME_SEPARATOR`]. They keep
-    /// their existing values. `None` if no columns are omitted.
-    pub missing: Option<StringArray>,
-}
+use kept_columns::WrittenRows;
+use lists::LastHead;
 
 /// A merge in progress. Rows are streamed out, so it holds only the open row groups and a few
 /// hundred bytes per key.
@@ -177,7 +160,7 @@ impl MergeSession {
         if file_schema(batch.rows.schema_ref()) == *schema {
             return Ok(batch);
         }
-        let mut rows = crate::silver::rebuild::verify::conform(&batch.rows, schema)?;
+        let mut rows = crate::silver::rebuild::conformance::conform(&batch.rows, schema)?;
         if let Some(lookups) = &self.context.lookups {
             rows = lookups.fill_record_columns(batch.rows.schema_ref(), rows)?;
         }
@@ -400,19 +383,6 @@ fn by_month(rows: &[u32], partitions: &[i64]) -> BTreeMap<Month, (i64, Vec<u32>)
         months.entry(Month::of_micros(at)).or_insert((at, Vec::new())).1.extend_from_slice(same);
     }
     months
-}
-
-#[inline]
-pub(crate) fn key(keys: &FixedSizeBinaryArray, row: usize) -> Result<Key> {
-    keys.value(row)
-        .try_into()
-        .map_err(|_| StorageError::corrupt("a batch", "keys must be 16 bytes long"))
-}
-
-pub(crate) fn column<'a>(batch: &'a RecordBatch, name: &str) -> Result<&'a ArrayRef> {
-    batch
-        .column_by_name(name)
-        .ok_or_else(|| StorageError::corrupt("a batch", format!("column {name} is missing")))
 }
 
 /// Sets `_commit_seq` and `_partition_at`.

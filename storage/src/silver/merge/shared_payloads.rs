@@ -7,21 +7,10 @@ use arrow::compute::{concat, take};
 use arrow_array::{ArrayRef, RecordBatch, StringArray, UInt32Array};
 use arrow_schema::{DataType, Field};
 
-use super::session::MergeBatch;
+use super::batch::{MergeBatch, PackedPayload};
 use crate::error::Result;
 use crate::parquet::{Pages, file_schema, view_schema};
 use crate::table::schemas::PAYLOAD;
-
-/// The compressed payloads of a whole batch, including records with no row in this table.
-#[derive(Clone, Debug)]
-pub struct PackedPayload {
-    /// The payloads.
-    pub pages: Arc<Pages>,
-    /// The payload index of each row, in ascending order.
-    pub places: Vec<u32>,
-    /// Whether the rows' payload columns have been replaced with empty strings.
-    pub detached: bool,
-}
 
 /// Average range length at which copying ranges becomes faster than copying rows.
 const MIN_RANGE_ROWS: usize = 16;

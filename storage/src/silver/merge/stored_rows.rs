@@ -12,12 +12,13 @@ use futures::TryStreamExt as _;
 use lakewright_proto::{CommitSeq, FileId};
 use roaring::RoaringTreemap;
 
+use super::batch::{MergeBatch, column};
 use super::context::SilverContext;
 use super::key_state::Place;
-use super::session::{MergeBatch, MergeSession, column};
+use super::session::MergeSession;
 use crate::error::Result;
 use crate::silver::read::current_rows_at;
-use crate::silver::rebuild::verify::conform;
+use crate::silver::rebuild::conformance::conform;
 
 const PACK: &str = "_pack";
 

@@ -21,13 +21,12 @@ use crate::error::{Result, StorageError};
 use crate::keyindex::{
     Entry, Key, KeyIndex, LayerWriter, Merged, Name, Names, Ordinals, State, add_run, record_id,
 };
+use crate::silver::merge::batch::{MergeBatch, column, key};
 use crate::silver::merge::context::SilverContext;
 use crate::silver::merge::open_files::{Files, Rows, span};
-use crate::silver::merge::session::{MergeBatch, column, key};
 use crate::silver::read::{rows_at, rows_between};
-use crate::table::RecordSet;
 use crate::table::adapt::{adapt, source_of};
-use crate::table::{BucketState, DataFile, IndexRun, SilverDelta};
+use crate::table::{BucketState, DataFile, IndexRun, RecordSet, SilverDelta};
 
 const COLUMNS: [&str; 7] = [
     "_address_shard",

@@ -12,15 +12,15 @@ use lakewright_proto::{CommitSeq, FileId, RecordAddress, ShardId, boxed};
 use roaring::RoaringTreemap;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::verify::conform;
+use super::conformance::conform;
 use crate::deletion_vector;
 use crate::error::{Result, StorageError};
 use crate::keyindex::{
     Entry, IndexTarget, Key, KeyIndex, LayerWriter, Merged, Ordinals, State, record_id,
 };
+use crate::silver::merge::batch::column;
 use crate::silver::merge::context::SilverContext;
 use crate::silver::merge::finish::DeadRows;
-use crate::silver::merge::session::column;
 use crate::silver::read::{RowNumbers, current_rows_at, except, select};
 use crate::table::{BucketState, DataFile, IndexRun};
 

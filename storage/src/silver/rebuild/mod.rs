@@ -3,6 +3,7 @@
 
 pub mod carry;
 pub mod compare;
+pub(crate) mod conformance;
 pub mod differences;
 pub(crate) mod digest;
 pub mod patch;
@@ -18,8 +19,9 @@ use lakewright_proto::{CommitSeq, FileId, NodeId, boxed};
 use uuid::Uuid;
 
 use super::compact;
+use super::merge::batch::MergeBatch;
 use super::merge::context::SilverContext;
-use super::merge::session::{MergeBatch, MergeSession};
+use super::merge::session::MergeSession;
 use crate::error::Result;
 use crate::keyindex::settle;
 use crate::object::Store;

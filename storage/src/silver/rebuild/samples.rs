@@ -10,10 +10,10 @@ use roaring::RoaringTreemap;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::compare::Side;
+use super::conformance::conform;
 use super::differences::{Place, visible_columns};
-use super::verify::conform;
 use crate::error::{Result, StorageError};
-use crate::silver::merge::session::column;
+use crate::silver::merge::batch::column;
 use crate::silver::read::current_rows_at;
 
 /// Number of changed rows to compare. Keys are hashes, so the first rows are an unbiased sample.

@@ -1,5 +1,7 @@
 //! The HubSpot CRM API client.
 
+mod labels;
+
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,12 +19,12 @@ use serde_json::{Value, json};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
-use super::labels::Labels;
 use super::{merges, search};
 use crate::common::rotation::Credentials;
 use crate::common::settings;
 use crate::crm::connector::Vendor;
 use crate::crm::{Crm, Cursor, IsNew, Labelling, Page, Record};
+use labels::Labels;
 
 /// HubSpot supports each version for 18 months.
 const VERSION: &str = "2026-09";

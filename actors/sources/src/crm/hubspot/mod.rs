@@ -2,7 +2,6 @@
 //! records.
 
 mod api;
-mod labels;
 mod merges;
 mod search;
 

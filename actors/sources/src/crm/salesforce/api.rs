@@ -1,5 +1,7 @@
 //! Requests to the REST API.
 
+mod bulk;
+
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -14,7 +16,6 @@ use serde_json::value::RawValue;
 use tokio::sync::Mutex;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::bulk;
 use super::login::{Config, SECRETS, Session, log_in};
 use super::records::Object;
 use crate::common::rotation::Credentials;

@@ -1,7 +1,6 @@
 //! The Salesforce source. It reads changes with the REST API and snapshots with Bulk API 2.0.
 
 mod api;
-mod bulk;
 mod login;
 mod records;
 

@@ -1,5 +1,15 @@
 //! Opens, reads and checkpoints a shard's files, one step at a time on a blocking thread.
 
+mod admit;
+mod archives;
+mod ending;
+mod intake;
+mod mirror;
+mod pass;
+mod slices;
+mod survey;
+pub(crate) mod suspects;
+
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -9,10 +19,6 @@ use lakewright_connector::suspects::{Suspects, Watched};
 use lakewright_connector::{DeclaredColumn, RawBatch, SourceError, SourceNotice};
 use lakewright_proto::{Message, SourcePosition};
 
-use super::ending::retry_error;
-use super::intake::Intake;
-use super::slices::Slices;
-use super::survey::pull;
 use crate::common::batch::BatchBuilder;
 use crate::files::config::FilesConfig;
 use crate::files::decide::bookmarks::Bookmarks;
@@ -25,6 +31,10 @@ use crate::files::decode::partitions::BatchPartitions;
 use crate::files::decode::records::framer::Pull;
 use crate::files::find::listing::{FileInfo, Listing};
 use crate::files::find::source::{FileError, SourceFile};
+use ending::retry_error;
+use intake::Intake;
+use slices::Slices;
+use survey::pull;
 
 /// Approximate maximum records per batch. Narrow records take far more memory than their bytes.
 const BATCH_ROWS: usize = 32_768;

@@ -10,7 +10,7 @@ use lakewright_connector::SourceError;
 
 use super::retry::RequestError;
 use super::{Call, Response};
-use crate::partner_central::connector::Source;
+use crate::partner_central::source::Source;
 use crate::partner_central::streams::Stream;
 
 /// Retry rounds per record. A record that has exhausted them gets only one the next time.

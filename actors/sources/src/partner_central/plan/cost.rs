@@ -7,7 +7,7 @@ use lakewright_catalog::records::RunScope;
 use lakewright_connector::{RunPlan, SourceError, StreamPlan};
 
 use crate::partner_central::api::pace::quota_name;
-use crate::partner_central::connector::{Source, class};
+use crate::partner_central::source::{Source, class};
 use crate::partner_central::streams::Stream;
 
 const DAY: u64 = 86_400;

@@ -15,9 +15,9 @@ use super::api::list_entries::{drop_expired, get_call, list_call, parts, was_rea
 use super::api::pages::{self, Page};
 use super::api::quota_share::Share;
 use super::api::retry::RequestError;
-use super::connector::{Source, to_source_error};
 use super::position::{Position, now_seconds};
 use super::read::{changes, refresh};
+use super::source::{Source, to_source_error};
 use super::streams::Stream;
 use cost::{Limits, Work};
 

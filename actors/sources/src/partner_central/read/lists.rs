@@ -22,9 +22,9 @@ use crate::partner_central::api::list_entries::{
 use crate::partner_central::api::pages::{self, Item};
 use crate::partner_central::api::quota_share::{Pause, Share};
 use crate::partner_central::api::retry::{RequestError, refuses_all};
-use crate::partner_central::connector::{Source, class};
 use crate::partner_central::events::LISTEN;
 use crate::partner_central::position::{Position, now_seconds};
+use crate::partner_central::source::{Source, class};
 use crate::partner_central::streams::Stream;
 
 /// Get calls per batch.
@@ -393,7 +393,7 @@ impl ShardReader for ListReader {
                 Ok(Some(fetch)) => return Ok(Some(fetch)),
                 Ok(None) => {}
                 Err(RequestError::Wait(wait, why)) => return Ok(Some(Fetch::Wait(wait, why))),
-                Err(e) => return Err(crate::partner_central::connector::to_source_error(e)),
+                Err(e) => return Err(crate::partner_central::source::to_source_error(e)),
             }
         }
     }

@@ -8,7 +8,7 @@ use lakewright_catalog::records::RunScope;
 use super::batch::Records;
 use crate::partner_central::api::list_entries::get_call;
 use crate::partner_central::api::retry::RequestError;
-use crate::partner_central::connector::{Source, class};
+use crate::partner_central::source::{Source, class};
 use crate::partner_central::streams::Stream;
 
 /// The IDs from events that one stream has yet to fetch.

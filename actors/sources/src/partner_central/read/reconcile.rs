@@ -8,11 +8,10 @@ use lakewright_connector::SourceError;
 
 use super::absence::{compare, unreadable};
 use super::refresh;
-use crate::partner_central::api::Call;
-use crate::partner_central::api::pages;
 use crate::partner_central::api::quota_share::Share;
 use crate::partner_central::api::retry::RequestError;
-use crate::partner_central::connector::Source;
+use crate::partner_central::api::{Call, pages};
+use crate::partner_central::source::Source;
 use crate::partner_central::streams::Stream;
 
 /// A record to fetch.

@@ -19,7 +19,9 @@ pub use numbered::FirstRows;
 pub use overlap::Overlap;
 pub(super) use sample::Sample;
 
-use super::stored::{Stored, spelling};
+pub use super::identity::Identity;
+use super::spellings::spelling;
+use super::stored::Stored;
 use super::{Field, Table};
 
 /// The advice for records that repeat a `unique` key.
@@ -34,28 +36,6 @@ pub enum Choice {
     Append,
     /// Merge on these columns. Without any, every record is a row.
     Key(Vec<String>),
-}
-
-/// How the records of a load are matched with rows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Identity {
-    /// By a key that the user chose.
-    Declared,
-    /// By a key that inference chose.
-    Guessed,
-    /// By file path and position, so a file replaces its earlier rows.
-    Position,
-    /// By file content and position, regardless of the pack's key.
-    Appended,
-    /// By the pack's `per_record` key.
-    Record,
-}
-
-impl Identity {
-    /// Returns whether records are merged on key columns.
-    pub fn is_keyed(self) -> bool {
-        matches!(self, Self::Declared | Self::Guessed)
-    }
 }
 
 /// The circumstances of a load.

@@ -6,7 +6,8 @@ use lakewright_connector::csv::{Dialect, Quotes};
 use lakewright_connector::{PayloadFormat, RawBatch};
 use lakewright_proto::SourcePosition;
 
-use super::{Choice, Evidence, Identity, KeyCheck, Load};
+use super::{Choice, Evidence, KeyCheck, Load};
+use crate::packs::infer::identity::Identity;
 use crate::packs::infer::stored::{Stored, new_pack};
 use crate::packs::infer::{FormatHints, Inference, Table};
 

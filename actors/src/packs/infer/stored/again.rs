@@ -4,7 +4,8 @@ use lakewright_proto::{Error, invalid};
 use lakewright_storage::pack::draft::{ColumnDraft, Draft, ENTITIES, EntityDraft};
 use lakewright_storage::pack::{Entity, Pack, Path};
 
-use super::{Stored, column_name, field_of, path_of, sources};
+use super::{Stored, column_name, field_of};
+use crate::packs::infer::spellings::{path_of, sources};
 use crate::packs::infer::{Table, entities, paths};
 
 /// Returns the pack of tables that follow their source. One whose stream a `stored` table reads

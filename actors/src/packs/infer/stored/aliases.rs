@@ -3,8 +3,9 @@
 use lakewright_proto::{Error, invalid};
 use lakewright_storage::pack::{Entity, FieldDef};
 
-use super::{Stored, path_of, sources};
+use super::Stored;
 use crate::packs::infer::paths;
+use crate::packs::infer::spellings::{path_of, sources};
 use crate::pipeline::scan::names::fold_name;
 
 /// Returns the columns that no longer read one of their aliases.

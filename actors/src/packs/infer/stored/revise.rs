@@ -9,8 +9,9 @@ use lakewright_storage::pack::{
     FieldDef, FieldSource, FieldType, Format, KeyOrigin, OnError, TypeOrigin,
 };
 
-use super::{Stored, extend_pack, invalid, path_of, written};
-use crate::packs::infer::keys::Identity;
+use super::{Stored, extend_pack, invalid, written};
+use crate::packs::infer::identity::Identity;
+use crate::packs::infer::spellings::path_of;
 use crate::packs::infer::{Field, Kind, Table, entities, paths};
 
 /// What a replacement keeps of a table's inferred columns.

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 
 use super::{NO_HINTS, csv, infer};
 use crate::packs::alter::{Column, NewType};
-use crate::packs::infer::keys::Identity;
+use crate::packs::infer::identity::Identity;
 use crate::packs::infer::stored::{Columns, Files, Stored, extend_pack, new_pack, source_pack};
 
 /// How a formatter writes YAML. It drops all comments.

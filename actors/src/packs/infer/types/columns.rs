@@ -11,6 +11,7 @@ use lakewright_storage::records::{AllValues, with_all_digits};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
+use super::COLUMNS;
 use super::column::{Column, Counted, Origin};
 use super::declared::declared_guess;
 use super::field::{Ambiguity, Field, FormatHints};
@@ -21,9 +22,6 @@ use super::rows::Values;
 use crate::packs::infer::names::{column_name, distinct};
 use crate::pipeline::scan::json_text::split_line;
 use crate::pipeline::scan::null_words::csv_value;
-
-/// The maximum number of columns. Further ones are stored in `_extra`.
-pub const COLUMNS: usize = 2_000;
 
 /// The columns of the records examined so far, in order of first appearance.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

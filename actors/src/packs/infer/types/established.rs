@@ -9,9 +9,9 @@ use lakewright_storage::pack::{
 use super::columns::unanimous;
 use super::field::{Ambiguity, Field};
 use super::guess::{guess, is_label};
+use super::matching::field_of;
 use super::numbers::DecimalSeparator;
 use super::times::DayPosition;
-use super::widen::field_of;
 use crate::packs::infer::Table;
 
 fn is_number(def: &FieldDef) -> bool {

@@ -10,6 +10,7 @@ mod field;
 mod guess;
 mod kind;
 mod layout;
+mod matching;
 mod money;
 mod numbers;
 mod numeric_size;
@@ -20,8 +21,12 @@ mod widen;
 pub use columns::{Columns, Growth, Members};
 pub use field::{Ambiguity, Field, FormatHints};
 pub use kind::{FLOAT_DIGITS, Kind};
+pub use matching::field_of;
 pub use numbers::DecimalSeparator;
 pub use numeric_size::Sizes;
 pub use rows::{Relevant, is_flat, text_lengths};
 pub use times::DayPosition;
-pub use widen::{field_of, widen_columns, widen_matching};
+pub use widen::{widen_columns, widen_matching};
+
+/// The maximum number of columns. Further ones are stored in `_extra`.
+pub const COLUMNS: usize = 2_000;

@@ -14,10 +14,10 @@ use arrow_schema::{ArrowError, DataType, FieldRef, Schema, TimeUnit};
 use lakewright_connector::METADATA_MEMBER;
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType};
 
+use super::COLUMNS;
 use super::column::{Column, Origin};
-use super::columns::COLUMNS;
 use super::kind::{DIGITS, Kind};
-use super::widen::field_of;
+use super::matching::field_of;
 use crate::packs::infer::Table;
 
 /// Returns whether [`Inference::take_rows`](crate::packs::infer::Inference::take_rows) supports a

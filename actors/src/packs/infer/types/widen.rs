@@ -9,16 +9,16 @@ use lakewright_storage::pack::draft::{ColumnDraft, EntityDraft};
 use lakewright_storage::pack::origin::UNIT_PREFIX;
 use lakewright_storage::pack::{
     Entity, FORMAT_SEPARATOR, FieldDef, FieldSource, FieldType, Format, ISO_FORMAT,
-    NANOSECOND_FORMAT, OnError, Segment, TypeOrigin, VersionType,
+    NANOSECOND_FORMAT, OnError, TypeOrigin, VersionType,
 };
 
 use super::column::{Column, Origin};
 use super::field::Field;
 use super::guess::{guess, numeric_loss};
 use super::kind::{FLOAT_DIGITS, Kind};
+use super::matching::field_of;
 use super::numeric_size::Size;
 use crate::packs::infer::{Table, entities};
-use crate::pipeline::scan::names::fold_name;
 use crate::pipeline::values::lenient::{self, LenientValue};
 use crate::pipeline::values::parse;
 use crate::pipeline::values::typed::canonicalize;
@@ -31,33 +31,6 @@ const MAX_PLACEHOLDERS: usize = 3;
 
 /// The type that a column needs, if it has to change, or else a value that it would misread.
 type Widening = Result<Option<Kind>, String>;
-
-/// Returns the top-level fields that a column reads.
-fn sources(def: &FieldDef) -> impl Iterator<Item = &str> {
-    let path = match &def.source {
-        FieldSource::Path(path, _) => Some(path),
-        _ => None,
-    };
-    path.into_iter().flat_map(|path| path.alternatives()).filter_map(|way| match way.0.first() {
-        Some(Segment::Field(name)) => Some(name.as_str()),
-        _ => None,
-    })
-}
-
-/// Returns the inferred field that a column reads. As in the pipeline, a name that differs in case
-/// or spacing matches only if it is the sole candidate on both sides.
-pub fn field_of<'a>(def: &FieldDef, table: &'a Table, entity: &Entity) -> Option<&'a Field> {
-    let exact = |name: &str| table.fields.iter().find(|field| field.from == name);
-    let similar = |name: &str| {
-        let folded = fold_name(name);
-        let mut matches = table.fields.iter().filter(|field| fold_name(&field.from) == folded);
-        let only = matches.next().filter(|field| field.kind != Kind::Json)?;
-        let mut known = entity.fields().iter().flat_map(sources);
-        let has_rival = known.any(|other| other != name && fold_name(other) == folded);
-        (!has_rival && matches.next().is_none()).then_some(only)
-    };
-    sources(def).find_map(exact).or_else(|| sources(def).find_map(similar))
-}
 
 /// What a column needs for a field's values.
 struct Change<'a> {

@@ -8,7 +8,7 @@ use lakewright_connector::{PayloadFormat, RawBatch};
 use lakewright_storage::pack::marks::source_path;
 use lakewright_storage::pack::{Entity, KeyOrigin, Path};
 
-use crate::packs::infer::stored::spelling;
+use crate::packs::infer::spellings::spelling;
 use crate::pipeline::verdict::missing_columns::names;
 
 /// The fields that a table reads.

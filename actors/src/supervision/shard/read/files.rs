@@ -17,7 +17,7 @@ use crate::pipeline::PipelineOutput;
 use crate::supervision::shard::events::ReaderEvent;
 use crate::supervision::shard::intake::foreign::Fields;
 use crate::supervision::shard::intake::{examine, ledger, policy};
-use crate::supervision::shard::schema::Validator;
+use crate::supervision::shard::validator::Validator;
 
 /// Returns a stream's table, unless it has several.
 pub(super) fn target(by: &Validator) -> Result<Option<(&Entity, Table)>, WorkError> {

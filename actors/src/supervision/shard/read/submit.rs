@@ -8,7 +8,8 @@ use super::{ReadLoop, SLOW_COMMIT, committing_ended};
 use crate::error::WorkError;
 use crate::handover::credit::Permit;
 use crate::supervision::shard::checked::Fetched;
-use crate::supervision::shard::events::{Part, ReaderEvent};
+use crate::supervision::shard::events::ReaderEvent;
+use crate::supervision::shard::part::Part;
 
 impl ReadLoop {
     /// Starts validating a batch in the background and queues it for the committer.

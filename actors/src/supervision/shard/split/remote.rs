@@ -23,7 +23,7 @@ use crate::supervision::shard::checked::Fetched;
 use crate::supervision::shard::draft::{Draft, Label, Written};
 use crate::supervision::shard::read::weight;
 use crate::supervision::shard::repeats::UncheckedKeys;
-use crate::supervision::shard::schema::Validator;
+use crate::supervision::shard::validator::Validator;
 use crate::tasks::{Answer, Call, Slots, Task, failed, open};
 
 /// How long rows are held for a merge that stalls. Their credit is missed by this node's readers.

@@ -6,8 +6,7 @@ use lakewright_api::admin::{
 };
 use serde_json::{Value, json};
 
-use crate::commands::pack::plan;
-use crate::commands::pack_diff;
+use crate::commands::pack::{pack_diff, plan};
 use crate::output::views;
 
 pub(super) fn lines(effects: &ConfigurationEffects) -> Vec<String> {

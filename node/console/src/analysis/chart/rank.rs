@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::plot::number;
+use crate::analysis::look::number;
 use crate::analysis::result::Row;
 
 /// The number of chart colours.

@@ -9,7 +9,7 @@ use std::time::Instant;
 use lakewright_actors::packs::infer::divided::Examination;
 use lakewright_actors::packs::infer::keys::naming::version;
 use lakewright_actors::packs::infer::keys::{Evidence, FirstRows, KeyCheck, Load};
-use lakewright_actors::packs::infer::stored::spelling;
+use lakewright_actors::packs::infer::spellings::spelling;
 use lakewright_actors::packs::infer::{FormatHints, Inference, Relevant, Table};
 use lakewright_actors::tasks::examine::Examiner;
 use lakewright_api::admin::LoadProgress;

@@ -16,9 +16,10 @@ use lakewright_catalog::keyspace::{Conditions, Schedules};
 use lakewright_catalog::records::{Alert, CLOCK_JUMPED, CLOCK_SETTLED, ClockJump};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::time::Rewinding;
-use lakewright_proto::{Advise as _, ConnectorId, Error, Message, Step, TenantId, boxed};
+use lakewright_proto::{ConnectorId, Error, TenantId, boxed};
 use lakewright_storage::clock::{cluster_us, now_us};
 
+pub use super::clock_reading::{HOUR_US, Reading, span};
 use super::links::Links;
 pub(super) use witnesses::read_peer;
 
@@ -27,58 +28,9 @@ const INTERVAL: Duration = Duration::from_secs(2);
 const PROBE_INTERVAL: Duration = Duration::from_secs(600);
 const SCHEDULE_INTERVAL: Duration = Duration::from_secs(20);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
-const HOUR_US: i64 = 3_600 * 1_000_000;
 /// A larger jump needs an operator, because nodes and store can share a wrong time source.
 const MAX_WITNESSED_US: i64 = 180 * 24 * HOUR_US;
 const SUBJECT: &str = "clock";
-
-/// The cluster's clock compared with the catalog, in microseconds since 1970.
-#[derive(Clone, Copy, Debug)]
-pub struct Reading {
-    /// The cluster's clock.
-    pub clock: i64,
-    /// The time of the last command.
-    pub catalog: i64,
-    jump: Option<ClockJump>,
-}
-
-impl Reading {
-    /// Reads both.
-    pub fn take(catalog: &Catalog) -> Result<Self, Error> {
-        let view = catalog.view();
-        let jump = view.cluster()?.and_then(|cluster| cluster.clock_jump);
-        Ok(Self { clock: cluster_us(), catalog: view.store().clock()?.0, jump })
-    }
-
-    fn is_behind(self) -> bool {
-        self.catalog - self.clock > ClockJump::MIN
-    }
-
-    /// Returns the name and description of the problem, if there is one.
-    pub fn problem(self) -> Option<(&'static str, Message)> {
-        let advised = |problem: String| {
-            problem.advise("; correct it or, if it is right, run `{}`", [Step::AcceptClock])
-        };
-        if self.is_behind() {
-            let by = span(self.catalog - self.clock);
-            let effect = "so marts and schedules may wait";
-            return Some((
-                "behind",
-                advised(format!("the clock is {by} behind the catalog, {effect}")),
-            ));
-        }
-        let by = span(self.jump.filter(|jump| jump.is_in_doubt())?.by);
-        let effect = "so nothing expires or is deleted";
-        Some(("jumped", advised(format!("the clock has jumped ahead by {by}, {effect}"))))
-    }
-}
-
-fn span(us: i64) -> String {
-    match us as f64 / HOUR_US as f64 {
-        hours if hours < 48.0 => format!("{hours:.1} hours"),
-        hours => format!("{:.0} days", hours / 24.0),
-    }
-}
 
 /// Returns the first occurrence after `to` of each schedule that has skipped it.
 fn skipped(catalog: &Catalog, to: i64) -> Result<Vec<(TenantId, ConnectorId, i64)>, Error> {

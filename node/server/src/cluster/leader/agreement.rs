@@ -11,7 +11,7 @@ use lakewright_catalog::records::{Alert, CLOCK_AGREES, CLOCK_DIFFERS};
 use lakewright_proto::{Error, boxed};
 
 use super::plan::DEAD_AFTER;
-use crate::cluster::heartbeat::Beat;
+use crate::cluster::heartbeat_tracker::Beat;
 use crate::cluster::links::Links;
 use crate::cluster::membership::resync;
 

@@ -24,7 +24,7 @@ use super::damping::Damping;
 use super::plan::voters::Selection;
 use super::{health, key_export, plan};
 use crate::cluster::health::avoided;
-use crate::cluster::heartbeat::{Beat, HeartbeatHistory};
+use crate::cluster::heartbeat_tracker::{Beat, HeartbeatHistory};
 use crate::cluster::links::Links;
 use crate::platform::metric_names::CLUSTER_UNPLACED;
 

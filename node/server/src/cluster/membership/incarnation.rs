@@ -10,7 +10,6 @@ use tokio::sync::watch;
 use tonic::Status;
 use tonic::metadata::MetadataMap;
 
-use super::one_store::OwnStore;
 use crate::platform::startup_error;
 use crate::secrets::write_private;
 
@@ -99,11 +98,14 @@ impl Incarnation {
 
     /// Resolves when the cluster has been restored, after which this node must stop. A peer's report
     /// is checked in the store, because a restored copy of the lake may run at a member's address.
-    pub async fn wait_until_restored(&self, store: &OwnStore) -> Error {
+    pub async fn wait_until_restored<F: Future<Output = bool>>(
+        &self,
+        is_store_at: impl Fn(u32) -> F,
+    ) -> Error {
         loop {
             let fenced = self.wait_until_fenced().await;
             let mine = *self.mine.borrow();
-            if !store.is_at(mine).await {
+            if !is_store_at(mine).await {
                 return fenced;
             }
             self.latest.send_replace(0);

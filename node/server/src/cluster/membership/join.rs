@@ -170,7 +170,7 @@ pub async fn fetch_key(config: &Config, instance: &str) -> Result<(), Error> {
         instance: instance.to_owned(),
         version: lakewright_proto::version!().to_owned(),
     };
-    let tls = crate::cluster::links::certificates(config)?;
+    let tls = crate::cluster::tls_files::certificates(config)?;
     let until = tokio::time::Instant::now() + JOIN_TIMEOUT;
     let (mut why, seldom) = (String::new(), LogThrottle::new(LOG_INTERVAL));
     while tokio::time::Instant::now() < until {

@@ -16,7 +16,7 @@ use lakewright_proto::{NodeId, ShardEpoch, ShardId, TenantId};
 
 use super::checks::{Process, Violation};
 use super::fixture;
-use crate::cluster::heartbeat::HeartbeatHistory;
+use crate::cluster::heartbeat_tracker::HeartbeatHistory;
 use crate::cluster::leader::reconciler::Duties;
 use crate::cluster::rounds::Rounds;
 

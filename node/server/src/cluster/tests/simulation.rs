@@ -17,7 +17,8 @@ use super::checks::{Checks, Process, Violation};
 use super::faults::Fault;
 use super::fixture;
 use super::node::{IndexRequest, Node};
-use crate::cluster::heartbeat::{self, Beat};
+use crate::cluster::heartbeat;
+use crate::cluster::heartbeat_tracker::Beat;
 
 const TICK: u64 = 50;
 const FAULTS_UNTIL: u64 = 50_000;

@@ -17,9 +17,9 @@ use crate::common::document;
 use crate::common::text::{self, BAD_ENCODING, Decoder, InvalidText};
 use crate::files::config::{Compression, FilesConfig, Format, extensions};
 use crate::files::decode::layout::footer;
-use crate::files::decode::records::document::Document;
 use crate::files::decode::records::form::table_form;
 use crate::files::decode::records::framer::Framer;
+use crate::files::decode::records::framer::document::Document;
 use crate::files::decode::records::header::header;
 use crate::files::decode::records::lists::Lists;
 use crate::files::decode::records::rows::Rows;
@@ -345,7 +345,11 @@ fn sheet(
     let Some(name) = name else {
         return Ok(Opened { body: Body::Nothing, kind, notices: Vec::new() });
     };
-    let (sheet, mut notices) = Sheet::open(book.grid(&name)?, config, at)?;
+    let mut grid = book.grid(&name)?;
+    if config.currency_signs {
+        book.show_currencies(&name, &mut grid)?;
+    }
+    let (sheet, mut notices) = Sheet::open(grid, config, at)?;
     notices.extend(unread);
     Ok(Opened { body: Body::Sheet(Box::new(sheet)), kind, notices })
 }

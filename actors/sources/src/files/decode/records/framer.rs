@@ -3,13 +3,14 @@
 //!
 //! Footer lines, such as a report date, are skipped only if no records follow them.
 
+pub(crate) mod document;
+
 use std::io::{self, Read};
 
 use lakewright_connector::csv::{Dialect, Quotes, cells};
 use lakewright_connector::{PayloadFormat, SourceError, SourceNotice};
 use lakewright_proto::{Advise as _, Step};
 
-use super::document::Document;
 use super::envelope::BAD_JSON;
 use super::lists::Lists;
 use super::lookahead::{closes, is_closed};
@@ -19,6 +20,7 @@ use super::totals::{CsvTable, Reopen, is_blank};
 use crate::common::BOM;
 use crate::common::batch::{BatchBuilder, Oversize, Span};
 use crate::files::find::source::FileError;
+use document::Document;
 
 const FIRST_BLOCK: usize = 256 << 10;
 const LARGEST_BLOCK: usize = 8 << 20;

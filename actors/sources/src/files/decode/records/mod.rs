@@ -3,7 +3,6 @@
 mod avro_schema;
 mod binary;
 pub(crate) mod csv;
-pub(crate) mod document;
 pub(crate) mod envelope;
 pub(crate) mod form;
 pub(crate) mod framer;

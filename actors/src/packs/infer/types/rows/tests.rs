@@ -17,7 +17,7 @@ use lakewright_storage::records::AllValues;
 use proptest::prelude::*;
 
 use super::{Relevant, is_flat};
-use crate::packs::infer::keys::Identity;
+use crate::packs::infer::identity::Identity;
 use crate::packs::infer::stored::{Stored, extend_pack, new_pack};
 use crate::packs::infer::{FormatHints, Inference, Kind, Table};
 

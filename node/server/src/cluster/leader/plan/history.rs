@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use super::tests::{node, roll};
 use super::voters::{CLOSE, Selection};
 use super::*;
-use crate::cluster::heartbeat::Beat;
+use crate::cluster::heartbeat_tracker::Beat;
 
 const NODES: std::ops::RangeInclusive<u64> = 1..=5;
 /// The clock's step, ms.

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use lakewright_catalog::records::{NodeRecord, NodeState};
 use lakewright_proto::NodeId;
 
-use crate::cluster::heartbeat::HeartbeatHistory;
+use crate::cluster::heartbeat_tracker::HeartbeatHistory;
 
 /// A node is dead after this long without a heartbeat, or without progress while it lags. This
 /// tolerates five lost heartbeats.

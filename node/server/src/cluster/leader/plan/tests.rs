@@ -7,7 +7,7 @@ use lakewright_raft::members::MembershipView;
 
 use super::voters::{CLOSE, Selection};
 use super::*;
-use crate::cluster::heartbeat::Beat;
+use crate::cluster::heartbeat_tracker::Beat;
 
 pub fn node(id: u64, zone: &str, state: NodeState) -> NodeRecord {
     NodeRecord {
