@@ -219,10 +219,9 @@ async fn status_410_disables_the_webhook_and_raises_an_alert() {
     assert_eq!(there.subjects(), ["first", "second", "gone"]);
     let (_, body) = there.received.lock()[2].clone();
     let alert: serde_json::Value = serde_json::from_slice(&body).unwrap();
-    assert_eq!(
-        (&alert["type"], &alert["data"]["message"]),
-        (&"alert.webhook_gone".into(), &reported.into())
-    );
+    assert_eq!(alert["type"], "alert.webhook_gone");
+    let remedy = "; run `lakewright webhook delete gone`, then recreate it if needed";
+    assert_eq!(alert["data"]["message"], reported + remedy);
 }
 
 #[tokio::test]
