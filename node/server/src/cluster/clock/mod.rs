@@ -19,7 +19,8 @@ use lakewright_proto::time::Rewinding;
 use lakewright_proto::{ConnectorId, Error, TenantId, boxed};
 use lakewright_storage::clock::{cluster_us, now_us};
 
-pub use super::clock_reading::{HOUR_US, Reading, span};
+pub use super::clock_reading::Reading;
+use super::clock_reading::{HOUR_US, span};
 use super::links::Links;
 pub(super) use witnesses::read_peer;
 
