@@ -6,7 +6,7 @@ from pathlib import Path
 from lake import ROOT
 from reference import manual
 
-MAX_WORDS = 80_000
+MAX_WORDS = 65_000
 MAX_DELIVERY_WORDS = 900
 MAX_DELIVERY_OUTCOMES = 10
 
