@@ -249,7 +249,11 @@ impl Connector for FilesConnector {
             streams.insert(self.config.stream.clone(), Sum::default());
         }
         let info = |(name, Sum { files, bytes }): (String, Sum)| StreamInfo {
-            description: format!("{files} files, {bytes} bytes, under {}", self.config.url),
+            description: format!(
+                "{files} {}, {bytes} bytes, under {}",
+                if files == 1 { "file" } else { "files" },
+                self.config.url
+            ),
             // Counting records would require reading the files.
             estimate: None,
             name,

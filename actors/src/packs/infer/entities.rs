@@ -81,11 +81,13 @@ impl Table {
     /// Returns a notice unless the key is declared.
     pub fn guessed_key(&self) -> Option<String> {
         let name = &self.name;
-        self.source_key.is_empty().then(|| match self.key_paths().first() {
-            Some(key) => {
+        let columns = self.key.iter().filter_map(|at| self.fields.get(*at));
+        let key = Vec::from_iter(columns.map(|field| field.name.as_str())).join(" and ");
+        self.source_key.is_empty().then(|| match key.is_empty() {
+            false => {
                 format!("The key of {name} is a guess: records with the same {key} are merged.")
             }
-            None => format!(
+            true => format!(
                 "No unique key was found for {name}: every record becomes a row. To merge \
                  updates, give the table a key."
             ),
