@@ -12,7 +12,7 @@ from messaging.sqs_test import Queue
 @pytest.mark.parametrize(
     ("repeat", "notice", "rows"),
     [
-        (event(1), "the same $.id are merged", [(1, 0), (2, 0)]),
+        (event(1), "the same id are merged", [(1, 0), (2, 0)]),
         (event(1, 5), "No unique key was found", [(1, 0), (1, 5), (2, 0)]),
     ],
     ids=["copy", "different"],
