@@ -170,3 +170,20 @@ fn no_stage_of_a_delivery_imports_a_later_one() {
     }
     assert_none("a stage may import only earlier stages", found);
 }
+
+/// A module that cannot name the service can neither add methods to it nor wrap it.
+#[test]
+fn only_its_own_module_names_the_admin_service() {
+    let mut modules = modules();
+    modules.retain(|(krate, _, code)| krate == "node/admin" && code.contains("AdminService"));
+    assert!(modules.iter().any(|(.., code)| code.contains("pub struct AdminService")));
+    let is_reexport = |line: &str| line == "pub use service::AdminService;";
+    let mut outside = Vec::new();
+    for (_, module, code) in &modules {
+        if module.first().is_none_or(|top| top != "service") {
+            let lines = code.lines().filter(|l| l.contains("AdminService") && !is_reexport(l));
+            outside.extend(lines.map(|line| format!("{}: {line}", module.join("::"))));
+        }
+    }
+    assert_none("an area has its own handler, which receives what it needs", outside);
+}

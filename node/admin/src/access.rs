@@ -12,7 +12,7 @@ use lakewright_query::{QuerySession, SessionRequest, SessionSettings};
 use lakewright_server::auth::{Action, Principal, authorize};
 use tonic::Request;
 
-use super::service::AdminService;
+use crate::base::Base;
 
 /// An authorized caller and the tenant that the request targets.
 pub(crate) struct Caller {
@@ -46,7 +46,7 @@ pub(super) fn principal<T>(request: &Request<T>) -> Result<Principal, Error> {
     lakewright_server::auth::principal_of(request).cloned()
 }
 
-impl AdminService {
+impl Base {
     /// Authorizes an action on a tenant, which defaults to the caller's. Other tenants are
     /// `NOT_FOUND` except to system administrators.
     pub(super) fn caller<T>(

@@ -1,5 +1,7 @@
 //! The `Delete` RPC, which previews or performs a deletion.
 
+use std::sync::Arc;
+
 use lakewright_api::admin as pb;
 use lakewright_api::admin::delete_request::What;
 use lakewright_catalog::Read as _;
@@ -10,17 +12,26 @@ use lakewright_server::auth::Action;
 use tonic::Request;
 
 use super::access::{Caller, not_found, token_owner_filter};
-use super::service::AdminService;
+use crate::base::Base;
+use crate::data::alter::AlterHandler;
+use crate::data::packs::PackHandler;
+use crate::data::tables::TableHandler;
+use crate::deletion_plan::DeletionPlan;
+use crate::ingestion::ConnectorHandler;
+use crate::tenancy::tenants::TenantHandler;
 
-/// A planned deletion.
-pub(crate) struct DeletionPlan {
-    /// The deletions, one per catalog command.
-    pub what: Vec<Deletion>,
-    /// The description returned to the caller.
-    pub response: pb::DeleteResponse,
+/// Handles the `Delete` call.
+#[derive(Clone)]
+pub(crate) struct DeleteHandler {
+    pub base: Arc<Base>,
+    pub tenants: Arc<TenantHandler>,
+    pub connectors: Arc<ConnectorHandler>,
+    pub tables: Arc<TableHandler>,
+    pub packs: Arc<PackHandler>,
+    pub alter: Arc<AlterHandler>,
 }
 
-impl AdminService {
+impl DeleteHandler {
     pub(super) async fn delete(
         &self,
         request: Request<pb::DeleteRequest>,
@@ -29,23 +40,23 @@ impl AdminService {
         let what = r.what.clone().ok_or_else(|| {
             Error::new(ErrorCode::InvalidArgument, "specify a resource to delete")
         })?;
-        let may = |action| self.caller(&request, &r.tenant, action);
+        let may = |action| self.base.caller(&request, &r.tenant, action);
         let mut caller = match &what {
             What::Token(_) => may(Action::ManageOwnTokens).or_else(|_| may(Action::ManageTokens)),
             What::User(_) => may(Action::ManageUsers),
             What::Runs(_) => may(Action::ManageConnectors),
             What::Pack(_) => may(Action::ManagePacks),
             What::Table(_) | What::ConnectorRecords(_) => may(Action::MaintainTables),
-            What::WholeTenant(_) => self.caller(&request, "", Action::ManageTenants),
+            What::WholeTenant(_) => self.base.caller(&request, "", Action::ManageTenants),
         }?;
         if let What::WholeTenant(name) = &what {
-            if let Some(gone) = self.erasure(name)? {
+            if let Some(gone) = self.tenants.erasure(name)? {
                 return Ok(gone);
             }
-            caller.tenant = self.tenant(&caller.principal, name)?;
+            caller.tenant = self.base.tenant(&caller.principal, name)?;
         }
-        let by = self.requester(&caller, &r.request_id, &r)?;
-        if self.services().catalog.previous_result(&by)?.is_some() {
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
+        if self.base.services().catalog.previous_result(&by)?.is_some() {
             return Ok(pb::DeleteResponse {
                 what: "the requested resource (in an earlier attempt)".to_owned(),
                 ..Default::default()
@@ -54,23 +65,24 @@ impl AdminService {
         let deletion = match what {
             What::Token(id) => self.plan_token_deletion(&caller, &id),
             What::User(name) => self.plan_user_deletion(&caller, &name),
-            What::Runs(runs) => self.plan_run_deletion(&caller, &runs),
-            What::Pack(name) => self.plan_pack_deletion(&caller, &name).await,
+            What::Runs(runs) => self.connectors.plan_run_deletion(&caller, &runs),
+            What::Pack(name) => self.packs.plan_pack_deletion(&caller, &name).await,
             What::Table(name) => {
-                let table = self.table(caller.tenant.id, &name)?;
-                if self.defining_pack(&table)?.is_some() {
-                    return Box::pin(self.drop_table(&caller, &by, &table, r.plan)).await;
+                let table = self.base.table(caller.tenant.id, &name)?;
+                if self.base.defining_pack(&table)?.is_some() {
+                    return Box::pin(self.alter.drop_table(&caller, &by, &table, r.plan)).await;
                 }
-                self.plan_table_deletion(&caller, &table)
+                self.tables.plan_table_deletion(&caller, &table)
             }
             What::ConnectorRecords(name) => {
-                return Box::pin(self.remove_connector_records(&caller, &name, r.plan)).await;
+                return Box::pin(self.tables.remove_connector_records(&caller, &name, r.plan))
+                    .await;
             }
             What::WholeTenant(_) => {
                 if !r.plan {
-                    Box::pin(self.keep_usage(&caller)).await?;
+                    Box::pin(self.tenants.keep_usage(&caller)).await?;
                 }
-                self.plan_tenant_deletion(&caller.tenant)
+                self.tenants.plan_tenant_deletion(&caller.tenant)
             }
         }?;
         // The last step uses the request's ID, so its completion implies that all steps completed.
@@ -79,14 +91,14 @@ impl AdminService {
         for (n, what) in steps.filter(|_| !r.plan) {
             // Identify steps by content, because a retry may find different items.
             let by = if n == last { by.clone() } else { by.step(&format!("{what:?}")) };
-            self.make(&by, Command::Delete { tenant: caller.tenant.id, what }).await?;
+            self.base.make(&by, Command::Delete { tenant: caller.tenant.id, what }).await?;
         }
         Ok(deletion.response)
     }
 
     fn plan_token_deletion(&self, caller: &Caller, id: &str) -> Result<DeletionPlan, Error> {
         let token: TokenId = id.parse()?;
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let hash = view.get::<TokenIds>(&(caller.tenant.id, token)).map_err(Error::from)?;
         let record =
             hash.map(|hash| view.get::<Tokens>(&hash)).transpose().map_err(Error::from)?.flatten();
@@ -103,8 +115,8 @@ impl AdminService {
     }
 
     fn plan_user_deletion(&self, caller: &Caller, name: &str) -> Result<DeletionPlan, Error> {
-        let user = self.user(caller.tenant.id, name)?;
-        let view = self.services().catalog.view();
+        let user = self.base.user(caller.tenant.id, name)?;
+        let view = self.base.services().catalog.view();
         let mut tokens = 0;
         for (_, hash) in view.scan::<TokenIds>(&caller.tenant.id).map_err(Error::from)? {
             tokens += usize::from(

@@ -8,6 +8,7 @@ use lakewright_actors::error::WorkError;
 use lakewright_actors::runtime::turns::Turn;
 use lakewright_proto::{Error, ErrorCode};
 use tokio::sync::{mpsc, watch};
+use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
 /// Interval between progress messages.
@@ -82,3 +83,6 @@ pub(super) fn failure(what: &str, e: WorkError) -> Error {
         }
     }
 }
+
+/// The responses of a streaming call.
+pub(crate) type Responses<T> = ReceiverStream<Result<T, Status>>;

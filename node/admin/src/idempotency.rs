@@ -9,12 +9,12 @@ use prost::Message;
 use uuid::Uuid;
 
 use super::access::Caller;
-use super::service::AdminService;
+use crate::base::Base;
 
 /// Results are retained for a day, so older runs cannot belong to a retried request.
 const RESULT_RETENTION_US: i64 = 24 * 3_600 * 1_000_000;
 
-impl AdminService {
+impl Base {
     /// Identifies the caller and request. The content may include secrets, so its digest is keyed
     /// with the cluster key.
     pub(super) fn requester<R: Message>(

@@ -4,11 +4,13 @@ mod conversions;
 mod load;
 mod staging;
 
+use std::sync::Arc;
+
 use arrow_schema::Fields;
 use futures::TryStreamExt as _;
 use lakewright_actors::packs::infer::table_name;
 use lakewright_flight::{BulkIngest, Ingested, Rows};
-use lakewright_load::{Bulk, Lake, delete_upload};
+use lakewright_load::{Bulk, Lake, Loads, delete_upload};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId, async_impl, invalid};
 use lakewright_query::tables::{IfExists, Target};
 use lakewright_server::auth::{Action, Authenticator, Principal, authorize};
@@ -17,7 +19,10 @@ use serde_json::Value;
 use uuid::Uuid;
 
 use super::access::Caller;
-use super::service::AdminService;
+use crate::base::Base;
+use crate::data::packs::PackHandler;
+use crate::ingestion::ConnectorHandler;
+use crate::retries::Retries;
 use staging::Upload;
 
 /// The system tenant, whose packs are shared with all tenants.
@@ -28,14 +33,14 @@ const ACTIONS: [Action; 3] = [Action::ManagePacks, Action::ManageConnectors, Act
 /// Handles bulk ingestion requests.
 #[derive(Clone)]
 pub struct BulkIngestEndpoint {
-    admin: AdminService,
+    handler: Arc<LoadHandler>,
     authenticator: Authenticator,
 }
 
 impl BulkIngestEndpoint {
     /// Creates the endpoint.
-    pub fn new(admin: AdminService, authenticator: Authenticator) -> Self {
-        Self { admin, authenticator }
+    pub fn new(handler: Arc<LoadHandler>, authenticator: Authenticator) -> Self {
+        Self { handler, authenticator }
     }
 
     /// Checks that the principal may use bulk ingestion.
@@ -55,11 +60,15 @@ impl BulkIngestEndpoint {
         }
         self.check(&by, &to)?;
         let upload_name = format!("{name}-{}", Uuid::new_v4().simple());
-        let place =
-            self.admin.services().store.below(&paths::uploads(by.tenant_id, &upload_name))?;
+        let place = self
+            .handler
+            .base
+            .services()
+            .store
+            .below(&paths::uploads(by.tenant_id, &upload_name))?;
         let upload = Upload::new(place);
-        let caller = Caller { tenant: self.admin.tenant(&by, "")?, principal: by.clone() };
-        let lake = load::lake(&self.admin, caller);
+        let caller = Caller { tenant: self.handler.base.tenant(&by, "")?, principal: by.clone() };
+        let lake = load::lake(&self.handler, caller);
         let written = self.write(&by, &lake, &to, &upload_name, upload, rows).await;
         // Either the records are now in Bronze or the write has failed.
         delete_upload(&lake, &upload_name).await;
@@ -68,7 +77,7 @@ impl BulkIngestEndpoint {
 
     /// Checks the table's existence against the ingestion mode.
     fn check(&self, by: &Principal, to: &Target) -> Result<(), Error> {
-        let (view, name) = (self.admin.services().catalog.view(), &to.table);
+        let (view, name) = (self.handler.base.services().catalog.view(), &to.table);
         let is_there = view.table_by_name(by.tenant_id, Layer::Silver, name)?.is_some();
         match (is_there, to.existing) {
             (true, IfExists::Refuse) => {
@@ -84,7 +93,7 @@ impl BulkIngestEndpoint {
 
     /// Fails if the table has a connector that reads from a source other than uploads.
     fn require_no_source(&self, tenant: TenantId, table: &str) -> Result<(), Error> {
-        let known = match self.admin.connector(tenant, table) {
+        let known = match self.handler.base.connector(tenant, table) {
             Ok(known) => known,
             Err(e) if e.code == ErrorCode::NotFound => return Ok(()),
             Err(e) => return Err(e),
@@ -129,7 +138,17 @@ impl BulkIngestEndpoint {
 impl BulkIngest for BulkIngestEndpoint {
     async fn take(&self, token: &str, to: Target, rows: Rows) -> Result<Ingested, Error> {
         let by = self.authenticator.bearer(token)?;
-        self.admin.denials().audit(&by, "bulk_ingest", Self::admit(&by))?;
+        self.handler.base.denials().audit(&by, "bulk_ingest", Self::admit(&by))?;
         self.load(by, to, rows).await
     }
+}
+
+/// Loads files and record batches into tables.
+#[derive(Clone)]
+pub struct LoadHandler {
+    pub(crate) base: Arc<Base>,
+    pub(crate) retries: Arc<Retries>,
+    pub(crate) connectors: Arc<ConnectorHandler>,
+    pub(crate) packs: Arc<PackHandler>,
+    pub(crate) loads: Arc<Loads>,
 }

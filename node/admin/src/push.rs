@@ -26,7 +26,7 @@ use lakewright_flight::ReadBarrier as _;
 use lakewright_proto::{ConnectorId, Error, ErrorCode, invalid};
 use lakewright_query::activity::Client;
 use lakewright_server::auth::{Action, Authenticator, LoginLog, authorize, client_of};
-use lakewright_server::cluster::barrier::Barrier;
+use lakewright_server::cluster::links::Links;
 use lakewright_sources::push::body::{BadBody, MAX_BODY_BYTES, decode, limit_elements};
 use lakewright_sources::push::headers::metadata;
 use lakewright_sources::push::{Config, KIND};
@@ -39,7 +39,7 @@ use tonic::codegen::Body as _;
 use tonic::codegen::http::{HeaderMap, Method, Request, Response, StatusCode, header};
 use tonic::server::NamedService;
 
-use super::service::AdminService;
+use crate::base::Base;
 
 /// Request timeout.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -71,9 +71,9 @@ const UNREADABLE_SECRET: &str = "the signature cannot be checked now; try again"
 /// Handles HTTP push requests.
 #[derive(Clone)]
 pub struct PushEndpoint {
-    admin: AdminService,
+    base: Arc<Base>,
+    links: Links,
     authenticator: Authenticator,
-    barrier: Barrier,
     /// Separate buffer permits for requests with and without a token, so that unauthenticated
     /// requests cannot block authenticated ones.
     turns: Arc<[Semaphore; 2]>,
@@ -150,9 +150,9 @@ async fn read(mut body: Body) -> Result<Vec<u8>, BadBody> {
 
 impl PushEndpoint {
     /// Creates the endpoint.
-    pub fn new(admin: AdminService, authenticator: Authenticator, barrier: Barrier) -> Self {
+    pub fn new(base: Arc<Base>, authenticator: Authenticator, links: Links) -> Self {
         let turns = Arc::new([Semaphore::new(MAX_BUFFERED), Semaphore::new(MAX_BUFFERED)]);
-        Self { admin, authenticator, barrier, turns, counts: Arc::default() }
+        Self { base, links, authenticator, turns, counts: Arc::default() }
     }
 
     /// Authorizes a token and returns the target connector.
@@ -163,12 +163,12 @@ impl PushEndpoint {
         (tenant, name): (&str, &str),
     ) -> Result<Connector, Error> {
         let principal = self.authenticator.header(token);
-        LoginLog::new(self.admin.engine()).note_header(client, token, principal.as_ref());
+        LoginLog::new(self.base.engine()).note_header(client, token, principal.as_ref());
         let principal = principal?;
-        let tenant = self.admin.tenant(&principal, tenant)?;
+        let tenant = self.base.tenant(&principal, tenant)?;
         let allowed = authorize(&principal, Action::IngestData, tenant.id);
-        self.admin.denials().audit(&principal, "push", allowed)?;
-        let connector = self.admin.connector(tenant.id, name)?;
+        self.base.denials().audit(&principal, "push", allowed)?;
+        let connector = self.base.connector(tenant.id, name)?;
         match connector.kind == KIND {
             true => Ok(connector),
             false => Err(invalid(format!("{name} is not a push connector"))),
@@ -182,14 +182,14 @@ impl PushEndpoint {
         (tenant, name): (&str, &str),
         body: &[u8],
     ) -> Result<(Config, Connector), Error> {
-        let tenant = self.admin.services().catalog.view().tenant_by_slug(tenant)?;
+        let tenant = self.base.services().catalog.view().tenant_by_slug(tenant)?;
         let tenant = tenant.filter(|t| t.status == Status::Active).ok_or_else(unauthenticated)?;
-        let connector = self.admin.connector(tenant.id, name)?;
+        let connector = self.base.connector(tenant.id, name)?;
         let config = self.config(&connector)?;
         let signature = text(headers, &config.signature_header).unwrap_or_default();
         let secret = config.secret.as_deref().filter(|_| connector.kind == KIND);
         let secret = secret.ok_or_else(unauthenticated)?;
-        let reach = self.admin.services().reach_of(tenant.id)?;
+        let reach = self.base.services().reach_of(tenant.id)?;
         for max_age in [secrets::MAX_AGE, ROTATION_CHECK] {
             let secret = secrets::resolve(secret, tenant.id, &reach, max_age).await;
             let secret =
@@ -202,7 +202,7 @@ impl PushEndpoint {
     }
 
     fn config(&self, connector: &Connector) -> Result<Config, Error> {
-        let config = configuration(self.admin.services(), connector)?;
+        let config = configuration(self.base.services(), connector)?;
         Config::parse(&config).map_err(|faults| config_error(KIND, &faults))
     }
 
@@ -233,11 +233,11 @@ impl PushEndpoint {
         }
         let to = parts.uri.path().strip_prefix("/push/").and_then(|rest| rest.split_once('/'));
         let to = to.ok_or_else(|| invalid("the request path must be /push/TENANT/CONNECTOR"))?;
-        self.barrier.catch_up().await?;
+        self.links.barrier.catch_up().await?;
         let token = text(&parts.headers, header::AUTHORIZATION.as_str());
         let client = client_of("push", &parts.extensions);
         let connector = token.map(|token| self.authorize_token(client, token, to)).transpose()?;
-        let _busy = self.admin.services().in_progress.begin(Work::Ingestion);
+        let _busy = self.base.services().in_progress.begin(Work::Ingestion);
         let _turn = self.turns[usize::from(token.is_none())].acquire().await;
         let body = read(body).await?;
         let (config, connector) = match connector {
@@ -256,13 +256,13 @@ impl PushEndpoint {
         }
         let stream = self.stream(&connector, &config.stream)?;
         if let Err(excess) = tokio::task::block_in_place(|| limit_elements(&body)) {
-            let tables = self.admin.services().catalog.view().tables(connector.tenant_id);
+            let tables = self.base.services().catalog.view().tables(connector.tenant_id);
             let mut tables = tables.map_err(Error::from)?.into_iter();
             if tables.any(|table| table.parent.is_some() && table.streams.contains(&stream)) {
                 return Err(excess.into());
             }
         }
-        let store = &self.admin.services().store;
+        let store = &self.base.services().store;
         let inbox = Inbox::new(store, connector.tenant_id, connector.id).map_err(Error::from)?;
         self.count(connector.id, &inbox, body.len() as u64).await?;
         let key = text(&parts.headers, &config.key_header);
@@ -285,7 +285,7 @@ impl PushEndpoint {
                 tracing::warn!(error = %e, "cannot store the receipt of a pushed request");
             }
         }
-        let owned = self.admin.services().check_store().await;
+        let owned = self.base.services().check_store().await;
         owned.map_err(|e| Error::new(ErrorCode::Unavailable, e.message))?;
         unsettled.settle();
         let is_new = added != Added::Repeated;
@@ -300,19 +300,19 @@ impl PushEndpoint {
     }
 
     fn stream(&self, connector: &Connector, name: &str) -> Result<String, Error> {
-        Ok(StreamNames::of(connector).in_lake(&self.admin.services().catalog.view(), name)?)
+        Ok(StreamNames::of(connector).in_lake(&self.base.services().catalog.view(), name)?)
     }
 
     /// A receipt doubles the cost of a request, so only one that must wait for a run gets it.
     fn needs_receipt(&self, connector: &Connector, stream: &str) -> Result<bool, Error> {
-        let view = self.admin.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let run = view.get::<OpenRuns>(&(connector.tenant_id, connector.id, stream.to_owned()))?;
         Ok(run.is_none())
     }
 
     /// Notifies a reader on another node. If that fails, it finds the request in its next listing.
     fn notify(&self, connector: &Connector, stream: &str) -> Result<(), Error> {
-        let (services, links) = (self.admin.services(), self.admin.links());
+        let (services, links) = (self.base.services(), &self.links);
         let shards = services.catalog.view().shards(connector.tenant_id, connector.id, stream)?;
         let owners = shards.iter().filter_map(|s| s.assigned).filter(|node| *node != services.node);
         for address in owners.filter_map(|node| links.here.address_of(node.0)) {

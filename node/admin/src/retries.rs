@@ -9,6 +9,7 @@
 //! [`crate::idempotency`].
 
 use std::future::Future;
+use std::sync::Arc;
 use std::time::Duration;
 
 use base64::Engine as _;
@@ -27,7 +28,8 @@ use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Request};
 
-use crate::service::{AdminService, Responses};
+use crate::base::Base;
+use crate::follow::Responses;
 
 /// Larger responses are not kept.
 const MAX_RESPONSE_BYTES: usize = 64 << 10;
@@ -84,7 +86,13 @@ fn interrupted<E>(_: E) -> Error {
     Error::new(ErrorCode::UnknownOutcome, "the call ended without a result")
 }
 
-impl AdminService {
+/// Runs each request once, and answers its retries.
+#[derive(Clone)]
+pub(crate) struct Retries {
+    pub base: Arc<Base>,
+}
+
+impl Retries {
     /// Gives a request that has no ID one that follows from its action, caller and content. The same
     /// call for the same action is then a retry.
     ///
@@ -106,7 +114,7 @@ impl AdminService {
         let content = request.get_ref().encode_to_vec();
         let parts: [&[u8]; 4] =
             [action.as_bytes(), call.as_bytes(), caller.user_id.as_bytes(), &content];
-        let mark = self.keys().current.mark(&parts);
+        let mark = self.base.keys().current.mark(&parts);
         if let Some(id) = request.get_mut().request_id_mut().filter(|id| id.is_empty()) {
             *id = uuid::Uuid::from_bytes(std::array::from_fn(|at| mark[at])).to_string();
         }
@@ -136,7 +144,8 @@ impl AdminService {
         content: &[u8],
     ) -> Result<Retryable, Error> {
         let id: CommandId = id.parse()?;
-        let mark = self.keys().current.mark(&[call.as_bytes(), caller.user_id.as_bytes(), content]);
+        let mark =
+            self.base.keys().current.mark(&[call.as_bytes(), caller.user_id.as_bytes(), content]);
         let roles = Vec::from_iter(caller.roles.iter().map(|role| *role as u8));
         Ok(Retryable {
             by: Requester { request: Some((id, mark)), ..caller.email.as_str().into() },
@@ -163,9 +172,9 @@ impl AdminService {
         request: Retryable,
         call: BoxFuture<'static, Result<Vec<u8>, Error>>,
     ) -> Result<Vec<u8>, Error> {
-        let (admin, (sender, receiver)) = (self.clone(), oneshot::channel());
+        let (handler, (sender, receiver)) = (self.clone(), oneshot::channel());
         self.detach(async move {
-            let result = match admin.claim(&request).await {
+            let result = match handler.claim(&request).await {
                 Err(e) => Err(e),
                 Ok(Claim::Replay(response)) => Ok(response),
                 Ok(Claim::Run(end)) => {
@@ -174,7 +183,7 @@ impl AdminService {
                         Ok(response) => Outcome::Done(response.clone()),
                         Err(e) => Outcome::Failed(e.code.to_grpc()),
                     };
-                    admin.finish(&request, &end, outcome).await;
+                    handler.finish(&request, &end, outcome).await;
                     result
                 }
             };
@@ -191,11 +200,11 @@ impl AdminService {
         call: BoxFuture<'static, Result<Responses<T>, Error>>,
     ) -> Result<Responses<T>, Error> {
         let Some(request) = request else { return call.await };
-        let (admin, (started, start)) = (self.clone(), oneshot::channel());
+        let (handler, (started, start)) = (self.clone(), oneshot::channel());
         let (sender, receiver) = mpsc::channel(1);
         self.detach(async move {
             // A send fails if the caller has disconnected, which does not end the call.
-            let end = match admin.claim(&request).await {
+            let end = match handler.claim(&request).await {
                 Ok(Claim::Run(end)) => end,
                 Ok(Claim::Replay(all)) => {
                     let _ = started.send(Ok(()));
@@ -213,7 +222,7 @@ impl AdminService {
             let mut parts = match call.await {
                 Ok(parts) => parts,
                 Err(e) => {
-                    admin.finish(&request, &end, Outcome::Failed(e.code.to_grpc())).await;
+                    handler.finish(&request, &end, Outcome::Failed(e.code.to_grpc())).await;
                     return drop(started.send(Err(e)));
                 }
             };
@@ -223,7 +232,7 @@ impl AdminService {
                 let part = match part {
                     Ok(part) => part,
                     Err(status) => {
-                        admin.finish(&request, &end, Outcome::Failed(status.code())).await;
+                        handler.finish(&request, &end, Outcome::Failed(status.code())).await;
                         return drop(sender.send(Err(status)).await);
                     }
                 };
@@ -232,7 +241,7 @@ impl AdminService {
                 }
                 let _ = sender.send(Ok(part)).await;
             }
-            admin.finish(&request, &end, Outcome::Done(all)).await;
+            handler.finish(&request, &end, Outcome::Done(all)).await;
         });
         start.await.map_err(interrupted)??;
         Ok(ReceiverStream::new(receiver))
@@ -240,7 +249,7 @@ impl AdminService {
 
     /// Runs a task that a stopping node waits for.
     fn detach(&self, task: impl Future<Output = ()> + Send + 'static) {
-        let (busy, task) = (self.services().in_progress.begin(Work::Request), task.boxed());
+        let (busy, task) = (self.base.services().in_progress.begin(Work::Request), task.boxed());
         tokio::spawn(async move {
             task.await;
             drop(busy);
@@ -249,13 +258,13 @@ impl AdminService {
 
     #[boxed]
     async fn claim(&self, request: &Retryable) -> Result<Claim, Error> {
-        let (catalog, own) = (&self.services().catalog, CommandId::generate().to_string());
+        let (catalog, own) = (&self.base.services().catalog, CommandId::generate().to_string());
         let deadline = Instant::now() + WAIT;
         let mut begin = request.by.clone();
         for _ in 0..MAX_ATTEMPTS {
             let end = begin.step("end");
             if catalog.previous_result(&begin)?.is_none()
-                && self.make(&begin, Command::NoteRequest(own.clone())).await?.id == own
+                && self.base.make(&begin, Command::NoteRequest(own.clone())).await?.id == own
             {
                 return Ok(Claim::Run(end));
             }
@@ -269,7 +278,7 @@ impl AdminService {
             if let Some(sealed) = note.strip_prefix(DONE) {
                 let sealed = STANDARD.decode(sealed).map_err(|_| completed())?;
                 let purpose = Purpose::Response { reader: &request.reader };
-                let response = self.keys().open(purpose, &sealed).map_err(|_| completed())?;
+                let response = self.base.keys().open(purpose, &sealed).map_err(|_| completed())?;
                 return Ok(Claim::Replay(response.expose().to_vec()));
             } else if note != FAILED {
                 return Err(unfinished());
@@ -287,12 +296,13 @@ impl AdminService {
             Outcome::Done(response) => {
                 let purpose = Purpose::Response { reader: &request.reader };
                 let is_kept = request.keeps_response && response.len() <= MAX_RESPONSE_BYTES;
-                let sealed = is_kept.then(|| self.keys().seal(purpose, &response).ok()).flatten();
+                let sealed =
+                    is_kept.then(|| self.base.keys().seal(purpose, &response).ok()).flatten();
                 format!("{DONE}{}", STANDARD.encode(sealed.unwrap_or_default()))
             }
         };
         // The caller still gets its result. Only a retry would not.
-        if let Err(error) = self.make(end, Command::NoteRequest(note)).await {
+        if let Err(error) = self.base.make(end, Command::NoteRequest(note)).await {
             tracing::warn!(%error, "cannot record the outcome of a request");
         }
     }

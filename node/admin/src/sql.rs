@@ -8,10 +8,11 @@ use arrow_array::{Array, RecordBatch};
 use lakewright_catalog::records::Tenant;
 use lakewright_proto::{Error, ErrorCode, quote};
 
-use crate::service::AdminService;
+use crate::base::Base;
+
 pub(crate) use cursor::{Cursor, Rows, Sort, rows_after};
 
-impl AdminService {
+impl Base {
     /// Runs an internal query for a tenant. Untrusted strings must be escaped with [`quote::literal`].
     pub(crate) async fn rows(&self, tenant: &Tenant, sql: &str) -> Result<Vec<RecordBatch>, Error> {
         self.engine().session(tenant.id, None)?.collect(sql).await

@@ -7,7 +7,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use lakewright_admin::AdminService;
+use lakewright_admin::Base;
 use lakewright_catalog::records::TableName;
 use lakewright_flight::ReadBarrier as _;
 use lakewright_proto::{Error, ErrorCode, Layer};
@@ -32,7 +32,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 /// The Iceberg REST catalog.
 #[derive(Clone)]
 pub struct RestCatalog {
-    admin: AdminService,
+    base: Arc<Base>,
     authenticator: Authenticator,
     barrier: Barrier,
     publisher: Arc<Publisher>,
@@ -43,12 +43,12 @@ impl RestCatalog {
     /// Creates the catalog.
     pub fn new(
         parts: &RunningNode,
-        admin: AdminService,
+        base: Arc<Base>,
         authenticator: Authenticator,
         publisher: Arc<Publisher>,
     ) -> Result<Self, Error> {
         let store = Arc::new(StoreAccess::new(&parts.config)?);
-        Ok(Self { admin, authenticator, barrier: parts.links.barrier.clone(), publisher, store })
+        Ok(Self { base, authenticator, barrier: parts.links.barrier.clone(), publisher, store })
     }
 
     async fn caller(&self, headers: &HeaderMap, client: Client) -> Result<Principal, Error> {
@@ -57,10 +57,10 @@ impl RestCatalog {
         let token = token.unwrap_or_default();
         let caller = self.authenticator.header(token).and_then(|caller| {
             let allowed = authorize(&caller, Action::RunQueries, caller.tenant_id);
-            self.admin.denials().audit(&caller, "iceberg_rest", allowed)?;
+            self.base.denials().audit(&caller, "iceberg_rest", allowed)?;
             Ok(caller)
         });
-        LoginLog::new(self.admin.engine()).note_header(client, token, caller.as_ref());
+        LoginLog::new(self.base.engine()).note_header(client, token, caller.as_ref());
         caller
     }
 
@@ -69,7 +69,7 @@ impl RestCatalog {
         let caller = self.caller(&request.headers, client).await?;
         let record = |call: &str, layer: Layer, name: &str, error: Option<&Error>| {
             let actor = caller.actor(Client { is_export: true, ..client });
-            self.admin.engine().activity().call(
+            self.base.engine().activity().call(
                 &actor,
                 call,
                 vec![format!("{layer}.{name}")],
@@ -128,20 +128,20 @@ impl RestCatalog {
     }
 
     fn reads_files(&self, caller: &Principal, layer: Layer) -> Result<bool, Error> {
-        Ok(self.admin.reader(caller)?.is_none_or(|rights| rights.reads_files(layer)))
+        Ok(self.base.reader(caller)?.is_none_or(|rights| rights.reads_files(layer)))
     }
 
     fn tables(&self, caller: &Principal, layer: Layer) -> Result<Vec<TableName>, Error> {
         if !self.reads_files(caller, layer)? {
             return Ok(Vec::new());
         }
-        let all = names(&self.admin.services().catalog.view(), caller.tenant_id)?;
+        let all = names(&self.base.services().catalog.view(), caller.tenant_id)?;
         Ok(all.into_iter().map(|(name, _)| name).filter(|name| name.layer == layer).collect())
     }
 
     fn find(&self, caller: &Principal, layer: Layer, name: &str) -> Result<TableName, Failure> {
         let table = TableName { tenant_id: caller.tenant_id, layer, name: name.to_owned() };
-        let found = self.admin.services().catalog.view().publishable(&table);
+        let found = self.base.services().catalog.view().publishable(&table);
         found
             .map_err(Error::from)?
             .map(|_| table)
@@ -170,7 +170,7 @@ impl RestCatalog {
         caller: &Principal,
         table: &TableName,
     ) -> Result<Option<Value>, Error> {
-        let url = self.admin.services().store.location(&scope(table));
+        let url = self.base.services().store.location(&scope(table));
         let Some(mut config) = self.store.vend(caller, &url).await? else { return Ok(None) };
         // Without it, Iceberg's Java client fails once the credentials expire.
         let renewal = super::route::credentials_path(table.layer, &table.name);

@@ -28,18 +28,18 @@ const LONGEST_REST: Duration = Duration::from_secs(600);
 
 /// Releases idle resources and publishes budget usage until shutdown.
 pub async fn watch(admin: AdminService, log: LogStore, caches: Caches, stop: CancellationToken) {
-    let (services, engine) = (admin.services(), admin.engine());
+    let (services, engine) = (admin.base.services(), admin.base.engine());
     loop {
         engine.drop_idle(Instant::now());
         engine.sweep_caches().await;
-        admin.new_tokens().forget_old(Instant::now());
+        admin.new_tokens.forget_old(Instant::now());
         let budgets = engine.budgets().into_iter().chain(ingestion_budgets(services));
         for Budget { name, used, limit } in budgets.chain(catalog_budgets(services, &log, &caches))
         {
             gauge!(BUDGET_USED, "budget" => name).set(used as f64);
             gauge!(BUDGET_LIMIT, "budget" => name).set(limit as f64);
         }
-        services::metrics::turns("verify", admin.verifying().taken());
+        services::metrics::turns("verify", admin.verifying.taken());
         gauge!(MEMORY).set(resident_bytes() as f64);
         // Keep idle metrics from expiring.
         gauge!(CATALOG_QUEUE).increment(0.0);
@@ -48,7 +48,7 @@ pub async fn watch(admin: AdminService, log: LogStore, caches: Caches, stop: Can
         for outcome in ["refused", "lost", "late"] {
             counter!(EXCHANGE_PARCELS, "outcome" => outcome).increment(0);
         }
-        admin.backups().publish_age();
+        admin.backups.publish_age();
         tokio::select! {
             () = tokio::time::sleep(EVERY) => {}
             () = stop.cancelled() => return,

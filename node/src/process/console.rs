@@ -33,8 +33,8 @@ pub(super) fn start(
     };
     let login =
         Grpc::new(Fresh::new(InterceptedService::new(service.login_server(), mark), &parts.links));
-    let authenticate =
-        LoginLog::new(service.engine()).intercept("console", AuthInterceptor::new(authenticator));
+    let authenticate = LoginLog::new(service.base.engine())
+        .intercept("console", AuthInterceptor::new(authenticator));
     let admin = InterceptedService::new(service.admin_server(), authenticate);
     let admin = Grpc::new(Fresh::new(admin, &parts.links));
     let flight = move || Grpc::new(sql.in_process());

@@ -7,6 +7,7 @@ use lakewright_actors::alerts::webhooks::Sender;
 use lakewright_actors::services::Services;
 use lakewright_actors::services::jobs::{self, TenantJob};
 use lakewright_admin::AdminService;
+use lakewright_admin::ingestion::rates_job::RatesJob;
 use lakewright_admin::migrate::MigrationJob;
 use lakewright_admin::tenancy::watches::WatchJob;
 use lakewright_erasure::job::{Eraser, close_local_copies};
@@ -43,7 +44,7 @@ fn glue_names(config: &Config) -> Option<Box<GlueName>> {
 /// Migrates what earlier releases stored. A single node does so before it reports that it is up,
 /// whereas the nodes of a cluster must not delay their heartbeats.
 pub(super) async fn migrate(parts: &RunningNode, admin: &AdminService) -> Result<(), Error> {
-    let job = MigrationJob(admin.clone());
+    let job = MigrationJob(Arc::clone(&admin.migration));
     let is_single = parts.services.catalog.view().members()?.len() == 1;
     if is_single {
         job.run_at_startup().await?;
@@ -63,7 +64,7 @@ pub(super) fn start(
         spawn(services, Builder::new(Arc::clone(services), Arc::clone(engine), kind));
     }
     spawn(services, SinkJob { services: Arc::clone(services), engine: Arc::clone(engine) });
-    spawn(services, admin.lance().clone());
+    spawn(services, admin.lance.clone());
     let lineage = LineageJob {
         services: Arc::clone(services),
         engine: Arc::clone(engine),
@@ -72,21 +73,28 @@ pub(super) fn start(
         glue: glue_names(config),
     };
     spawn(services, lineage);
-    spawn(services, WatchJob { admin: admin.clone(), sender: Sender::new(reach(config))? });
+    spawn(
+        services,
+        WatchJob {
+            handler: Arc::clone(&admin.watches),
+            mailings: Arc::clone(&admin.mailings),
+            sender: Sender::new(reach(config))?,
+        },
+    );
     if let Some(glue) = lakewright_server::options::glue(config, services)? {
-        let (catalog, publisher) = (services.catalog.clone(), Arc::clone(admin.publisher()));
+        let (catalog, publisher) = (services.catalog.clone(), Arc::clone(&admin.publisher));
         spawn(services, GlueCheck { catalog, publisher, glue, every: config.glue.check_every });
     }
-    spawn(services, PublishJob(Arc::clone(admin.publisher())));
+    spawn(services, PublishJob(Arc::clone(&admin.publisher)));
     let lifecycle = lakewright_lifecycle::LifecycleJob {
         services: Arc::clone(services),
-        dead_letters: Arc::new(admin.clone()),
+        dead_letters: admin.dead_letters.clone(),
     };
     spawn(services, lifecycle);
     let host = super::erasure::ErasureHost {
         services: Arc::clone(services),
-        publisher: Arc::clone(admin.publisher()),
-        backups: Arc::clone(admin.backups()),
+        publisher: Arc::clone(&admin.publisher),
+        backups: Arc::clone(&admin.backups),
         backup_every: config.catalog.backup_every,
         backups_kept: config.catalog.backups_kept,
     };
@@ -95,7 +103,14 @@ pub(super) fn start(
         Eraser { services: Arc::clone(services), engine: Arc::clone(engine), host: Box::new(host) },
     );
     spawn(services, lakewright_lifecycle::StorageLimitJob(Arc::clone(services)));
-    spawn(services, lakewright_admin::data::packs::rates::RatesJob(admin.clone()));
+    spawn(
+        services,
+        RatesJob {
+            base: Arc::clone(&admin.base),
+            rates: Arc::clone(&admin.rates),
+            alerts: Arc::clone(&admin.alerts),
+        },
+    );
     spawn(services, SourceRecovery(Arc::clone(services)));
     services.policies.trace_with(Arc::new(PolicyJob(Arc::clone(engine))));
     spawn(services, PolicyJob(Arc::clone(engine)));
@@ -104,27 +119,27 @@ pub(super) fn start(
     spawn_loop(services, "local_copies", move |services| {
         close_local_copies(services, Arc::clone(&engine))
     });
-    let service = admin.clone();
-    spawn_loop(services, "dead_letters", move |_| service.clone().watch_dead_letters());
-    let service = admin.clone();
-    spawn_loop(services, "keys", move |_| service.clone().watch_keys());
-    let service = admin.clone();
-    spawn_loop(services, "pack_updates", move |_| service.clone().watch_pack_updates());
+    let dead_letters = Arc::clone(&admin.dead_letters);
+    spawn_loop(services, "dead_letters", move |_| Arc::clone(&dead_letters).watch_dead_letters());
+    let unique_keys = Arc::clone(&admin.unique_keys);
+    spawn_loop(services, "keys", move |_| Arc::clone(&unique_keys).watch_keys());
+    let packs = Arc::clone(&admin.packs);
+    spawn_loop(services, "pack_updates", move |_| Arc::clone(&packs).watch_pack_updates());
     spawn_loop(services, "census", |services| {
         super::budgets::count(services.catalog.clone(), services.stop_fetching.clone())
     });
-    let scrubber = Arc::clone(admin.scrubber());
+    let scrubber = Arc::clone(&admin.scrubber);
     spawn_loop(services, "scrub", move |services| Arc::clone(&scrubber).keep(services));
-    let backups = Arc::clone(admin.backups());
+    let backups = Arc::clone(&admin.backups);
     let every = config.catalog.backup_every;
     spawn_loop(services, "backups", move |_| Arc::clone(&backups).keep(every));
-    let backups = Arc::clone(admin.backups());
+    let backups = Arc::clone(&admin.backups);
     spawn_loop(services, "journal", move |_| Arc::clone(&backups).keep_journal());
-    let backups = Arc::clone(admin.backups());
+    let backups = Arc::clone(&admin.backups);
     spawn_loop(services, "journal_outages", move |services| {
         super::health::watch_journal(services, Arc::clone(&backups))
     });
-    let backups = Arc::clone(admin.backups());
+    let backups = Arc::clone(&admin.backups);
     let every = config.catalog.verify_every;
     let data_dir = config.node.data_dir.clone();
     spawn_loop(services, "verify_backups", move |_| {

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_admin::{AdminService, BulkIngestEndpoint, sql_user};
+use lakewright_admin::{AdminService, Base, BulkIngestEndpoint, sql_user};
 use lakewright_catalog::Catalog;
 use lakewright_flight::session::auth::{Account, Proven};
 use lakewright_flight::{Authenticate, FlightLimits, FlightParts, SqlService, SqlUser};
@@ -167,7 +167,7 @@ pub fn service(
     admin: AdminService,
 ) -> Result<SqlService, Error> {
     let writing = super::sql_writers::writing(&admin);
-    let tables = BulkIngestEndpoint::new(admin.clone(), authenticator.clone());
+    let tables = BulkIngestEndpoint::new(Arc::clone(&admin.load), authenticator.clone());
     let flight = &parts.config.flight;
     let limits = FlightLimits {
         queries_per_tenant: flight.max_queries as usize,
@@ -190,7 +190,7 @@ pub fn service(
         current,
         auth: Arc::new(QueryAuthenticator {
             authenticator: authenticator.with_previews(),
-            admin: admin.clone(),
+            base: Arc::clone(&admin.base),
             logins,
             catalog,
         }),
@@ -209,7 +209,7 @@ pub fn service(
 /// Authenticates callers and requires permission to query.
 struct QueryAuthenticator {
     authenticator: Authenticator,
-    admin: AdminService,
+    base: Arc<Base>,
     logins: LoginLog,
     catalog: Catalog,
 }
@@ -237,6 +237,6 @@ impl Authenticate for QueryAuthenticator {
             Some(user) => self.authenticator.basic(user, token)?,
             None => self.authenticator.bearer(token)?,
         };
-        self.admin.denials().audit(&principal, protocol, sql_user(&self.admin, &principal))
+        self.base.denials().audit(&principal, protocol, sql_user(&self.base, &principal))
     }
 }

@@ -93,9 +93,10 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     let service =
         AdminService::new(&parts, Arc::clone(&engine), Arc::clone(&backups), facts, logins)?;
     let push =
-        PushEndpoint::new(service.clone(), authenticator.clone(), parts.links.barrier.clone());
-    let publisher = Arc::clone(service.publisher());
-    let iceberg = RestCatalog::new(&parts, service.clone(), authenticator.clone(), publisher)?;
+        PushEndpoint::new(Arc::clone(&service.base), authenticator.clone(), parts.links.clone());
+    let publisher = Arc::clone(&service.publisher);
+    let iceberg =
+        RestCatalog::new(&parts, Arc::clone(&service.base), authenticator.clone(), publisher)?;
     let admin_server = admin_server(
         (service.clone(), push, iceberg),
         &parts,
@@ -187,7 +188,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         e = watch_lake(&parts.services, STORE_CHECK_INTERVAL) => Ok(e.message),
         e = witness.maintain() => Err(e),
         e = links.shutdown_requested() => Err(e),
-        e = links.incarnation.wait_until_restored(&links.store) => Ok(e.message),
+        e = links.incarnation.wait_until_restored(|mine| links.store.is_at(mine)) => Ok(e.message),
     };
     match &why {
         Ok(why) => {
@@ -294,8 +295,8 @@ async fn admin_server(
         .build_v1alpha()
         .map_err(|e| startup_error("building server reflection", e))?;
     let login = service.login_server();
-    let authenticate =
-        LoginLog::new(service.engine()).intercept("admin", AuthInterceptor::new(authenticator));
+    let authenticate = LoginLog::new(service.base.engine())
+        .intercept("admin", AuthInterceptor::new(authenticator));
     let admin =
         Fresh::new(InterceptedService::new(service.admin_server(), authenticate), &parts.links);
     let routes = Routes::new(push)

@@ -13,7 +13,7 @@ use lakewright_server::auth::{Action, Principal, authorize, authorize_as};
 
 /// Returns what the SQL listeners need to write.
 pub(super) fn writing(admin: &AdminService) -> Writing {
-    let writes = lakewright_marts::writes(admin.services(), admin.engine());
+    let writes = lakewright_marts::writes(admin.base.services(), admin.base.engine());
     Writing { writes, writers: Arc::new(SqlWriters(admin.clone())) }
 }
 
@@ -34,7 +34,7 @@ impl SqlWriters {
     /// Returns the user with their current roles.
     fn principal(&self, user: &SqlUser) -> Result<Principal, Error> {
         let key = (user.tenant_id, user.user_id);
-        let record = self.0.services().catalog.view().get::<Users>(&key)?;
+        let record = self.0.base.services().catalog.view().get::<Users>(&key)?;
         Ok(Principal {
             previewer: user.previewer.clone(),
             tenant_id: user.tenant_id,
@@ -56,7 +56,7 @@ impl Writers for SqlWriters {
     fn authorize(&self, user: &SqlUser, permission: Permission) -> Result<Writer, Error> {
         let by = self.principal(user)?;
         let tenant = by.tenant_id;
-        self.0.denials().audit(&by, "write", by.refuse_preview())?;
+        self.0.base.denials().audit(&by, "write", by.refuse_preview())?;
         let allowed = match permission {
             Permission::ChangeAccess => authorize(&by, Action::ManageAccess, tenant),
             Permission::WriteTables => {
@@ -67,7 +67,7 @@ impl Writers for SqlWriters {
                 authorize(&by, Action::QueryData, tenant)
             }
         };
-        self.0.denials().audit(&by, call_of(permission), allowed)?;
+        self.0.base.denials().audit(&by, call_of(permission), allowed)?;
         let author = Author {
             user: by.user_id,
             may_change_all: authorize(&by, Action::ManagePacks, tenant).is_ok(),
@@ -79,7 +79,7 @@ impl Writers for SqlWriters {
 
     fn note_failure(&self, user: &SqlUser, permission: Permission, error: &Error) {
         if let Ok(by) = self.principal(user) {
-            _ = self.0.denials().audit::<()>(&by, call_of(permission), Err(error.clone()));
+            _ = self.0.base.denials().audit::<()>(&by, call_of(permission), Err(error.clone()));
         }
     }
 
@@ -91,7 +91,7 @@ impl Writers for SqlWriters {
         is_trial: bool,
     ) -> Result<(), Error> {
         self.authorize(user, Permission::WriteTables)?;
-        self.0.edit_table(&self.principal(user)?, table, edit, is_trial).await
+        self.0.alter.edit_table(&self.principal(user)?, table, edit, is_trial).await
     }
 
     async fn make_current(
@@ -99,6 +99,6 @@ impl Writers for SqlWriters {
         tenant: TenantId,
         marts: &[(Layer, String)],
     ) -> Result<Vec<String>, Error> {
-        Ok(self.0.make_current(tenant, marts.to_vec()).await?.into_keys().collect())
+        Ok(self.0.marts.make_current(tenant, marts.to_vec()).await?.into_keys().collect())
     }
 }

@@ -2,16 +2,17 @@
 //!
 //! A *subject* is the set of blocks to answer: a report, or the headlines of a page.
 
+mod compare;
 mod comparison;
 mod reader;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use arrow_array::RecordBatch;
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Tenants;
-use lakewright_flight::SqlUser;
+use lakewright_flight::{InternalQueries, SqlUser};
 use lakewright_metrics::question::Sort;
 use lakewright_metrics::report::{Headline, Report, Show};
 use lakewright_proto::{Error, ErrorCode, TenantId, TokenId, UserId, boxed, invalid};
@@ -30,8 +31,11 @@ pub(crate) use self::comparison::Compared;
 use self::reader::Access;
 pub use self::reader::sql_user;
 use crate::access::{Caller, not_found};
+use crate::base::Base;
+use crate::data::marts::MartHandler;
+use crate::data::metrics::MetricHandler;
 use crate::data::metrics::definitions::{metric_message, model_message};
-use crate::service::{AdminService, Responses};
+use crate::follow::Responses;
 
 /// The bytes of rows at which a message of an answer aims.
 const MESSAGE_BYTES: usize = 1 << 20;
@@ -73,9 +77,9 @@ pub(crate) struct Answers {
 }
 
 /// Returns a user as a caller with their current roles, unless they cannot sign in.
-pub(crate) fn owner(admin: &AdminService, tenant: TenantId, user: UserId) -> Result<Caller, Error> {
-    let user = admin.user(tenant, &user.to_string())?;
-    let tenant = admin.services().catalog.view().get::<Tenants>(&tenant)?;
+pub(crate) fn owner(base: &Base, tenant: TenantId, user: UserId) -> Result<Caller, Error> {
+    let user = base.user(tenant, &user.to_string())?;
+    let tenant = base.services().catalog.view().get::<Tenants>(&tenant)?;
     let tenant = tenant.ok_or_else(|| not_found("the tenant"))?;
     Authenticator::check_active(&user, &tenant)?;
     let principal = Principal {
@@ -97,42 +101,42 @@ pub(crate) fn owner(admin: &AdminService, tenant: TenantId, user: UserId) -> Res
 impl Answers {
     /// Answers for the sender of a request. `is_export` marks its queries in the access log.
     pub(crate) fn of_call<T>(
-        admin: &AdminService,
+        handler: &ReportHandler,
         request: &Request<T>,
         tenant: &str,
         is_export: bool,
     ) -> Result<Self, Error> {
-        let caller = admin.caller(request, tenant, Action::RunQueries)?;
+        let caller = handler.base.caller(request, tenant, Action::RunQueries)?;
         let client = request.extensions().get::<Client>().copied().unwrap_or_default();
         let token = Some(caller.principal.token_id);
         let client = Client { is_export, token, ..client };
-        Self::new(admin, &caller, admin.session_of(&caller, None)?, Some(client))
+        Self::new(handler, &caller, handler.base.session_of(&caller, None)?, Some(client))
     }
 
     /// Answers for the owner of a background job. Its queries are logged as exports.
     pub(crate) fn of_owner(
-        admin: &AdminService,
+        handler: &ReportHandler,
         tenant: TenantId,
         user: UserId,
         protocol: &'static str,
     ) -> Result<Self, Error> {
         let client = Client { protocol, is_export: true, ..Client::default() };
-        let caller = owner(admin, tenant, user)?;
-        Self::new(admin, &caller, admin.session_of(&caller, None)?, Some(client))
+        let caller = owner(&handler.base, tenant, user)?;
+        Self::new(handler, &caller, handler.base.session_of(&caller, None)?, Some(client))
     }
 
     /// Answers in a session of the caller's without logging each query, for checks whose results
     /// mostly stay in the node.
     pub(crate) fn unlogged(
-        admin: &AdminService,
+        handler: &ReportHandler,
         caller: &Caller,
         session: QuerySession,
     ) -> Result<Self, Error> {
-        Self::new(admin, caller, session, None)
+        Self::new(handler, caller, session, None)
     }
 
     fn new(
-        admin: &AdminService,
+        handler: &ReportHandler,
         caller: &Caller,
         session: QuerySession,
         client: Option<Client>,
@@ -142,17 +146,17 @@ impl Answers {
             let message = "only a user of the tenant can read its rows";
             return Err(Error::new(ErrorCode::PermissionDenied, message));
         }
-        let user = sql_user(admin, &principal)?;
+        let user = sql_user(&handler.base, &principal)?;
         let logged = client.map(|client| SqlUser { client, ..user });
         let caller =
             Arc::new(Caller { principal: principal.clone(), tenant: caller.tenant.clone() });
-        let access = Arc::new(Access { admin: admin.clone(), principal, session, logged });
+        let access = Arc::new(Access { handler: handler.clone(), principal, session, logged });
         Ok(Self { access, caller })
     }
 
     /// Returns the service and the user.
-    pub(crate) fn asker(&self) -> (&AdminService, &Caller) {
-        (&self.access.admin, &self.caller)
+    pub(crate) fn asker(&self) -> (&ReportHandler, &Caller) {
+        (&self.access.handler, &self.caller)
     }
 
     /// Returns a session with the user's rights.
@@ -290,11 +294,11 @@ impl Answers {
         subject: &Subject,
         chosen: &pb::ReportSelection,
     ) -> Result<Planned, Error> {
-        let admin = self.access.admin.clone();
+        let handler = self.access.handler.clone();
         let caller = Arc::clone(&self.caller);
         let subject = subject.clone();
         let chosen = chosen.clone();
-        off_thread(move || plan(&admin, &caller, subject, &chosen)).await
+        off_thread(move || plan(&handler, &caller, subject, &chosen)).await
     }
 }
 
@@ -304,13 +308,13 @@ fn tasks_of(stored: &pb::Report, chosen: &pb::ReportSelection) -> Result<Vec<Tas
 }
 
 fn plan(
-    admin: &AdminService,
+    handler: &ReportHandler,
     caller: &Caller,
     subject: Subject,
     chosen: &pb::ReportSelection,
 ) -> Result<Planned, Error> {
     let stored = match subject {
-        Subject::Report(id) => admin.whole_report(caller, &admin.report(caller, &id)?)?,
+        Subject::Report(id) => handler.whole_report(caller, &handler.report(caller, &id)?)?,
         Subject::Draft(definition) => {
             let report = Report::parse(&definition)?;
             report.validate()?;
@@ -318,7 +322,7 @@ fn plan(
         }
         Subject::Headlines(page) => {
             let mut tasks = Vec::new();
-            for stored in admin.reports_with_headlines(caller, page)? {
+            for stored in handler.reports_with_headlines(caller, page)? {
                 tasks.extend(tasks_of(&stored, chosen)?);
             }
             tasks.retain(|task| task.block.headline.contains(&page));
@@ -367,4 +371,13 @@ pub(crate) async fn off_thread<T: Send + 'static>(
 ) -> Result<T, Error> {
     let failed = |e| Error::new(ErrorCode::Internal, "cannot read the definitions").caused_by(&e);
     tokio::task::spawn_blocking(read).await.map_err(failed)?
+}
+
+/// Handles the calls on reports, and answers questions.
+#[derive(Clone)]
+pub(crate) struct ReportHandler {
+    pub base: Arc<Base>,
+    pub marts: Arc<MartHandler>,
+    pub metrics: Arc<MetricHandler>,
+    pub queries: Arc<OnceLock<InternalQueries>>,
 }

@@ -14,21 +14,22 @@ use lakewright_reports::rows::{Passport, Query};
 use lakewright_server::auth::{Action, Principal, authorize};
 use tonic::Request;
 
+use super::ReportHandler;
+use crate::base::Base;
 use crate::convert;
 use crate::ingest::BulkIngestEndpoint;
-use crate::service::AdminService;
 
 /// System tables that require the same permission as their admin API calls.
 const GUARDED: [(&str, Action); 3] =
     [("access_log", Action::ReadAudit), ("users", Action::ReadUsers), ("audit", Action::ReadAudit)];
 
 /// Returns a principal as a user of SQL. Fails unless they may query.
-pub fn sql_user(admin: &AdminService, principal: &Principal) -> Result<SqlUser, Error> {
+pub fn sql_user(base: &Base, principal: &Principal) -> Result<SqlUser, Error> {
     let can = |action: Action| authorize(principal, action, principal.tenant_id).is_ok();
     let hidden = GUARDED.iter().filter(|(_, action)| !can(*action)).map(|(table, _)| *table);
     let is_preview = principal.previewer.is_some();
     Ok(SqlUser {
-        rights: admin.reader(principal)?,
+        rights: base.reader(principal)?,
         tenant_id: principal.tenant_id,
         slug: principal.tenant_slug.clone(),
         principal: principal.email.clone(),
@@ -39,13 +40,13 @@ pub fn sql_user(admin: &AdminService, principal: &Principal) -> Result<SqlUser, 
         may_write: !is_preview && (can(Action::ManagePacks) || can(Action::ManageAccess)),
         is_stale: false,
         client: Client { token: Some(principal.token_id), ..Client::default() },
-        plan: admin.engine().activity().limits(principal.tenant_id)?,
+        plan: base.engine().activity().limits(principal.tenant_id)?,
     })
 }
 
 /// A user's access.
 pub(super) struct Access {
-    pub admin: AdminService,
+    pub handler: ReportHandler,
     pub principal: Principal,
     /// Has the definitions, and runs the queries that are not logged.
     pub session: QuerySession,
@@ -64,7 +65,7 @@ impl Access {
     #[boxed]
     async fn start(&self, sql: &str, zone: Option<&str>) -> Result<Query, Error> {
         if let Some(user) = &self.logged {
-            let queries = self.admin.queries.get().cloned().unwrap_or_default();
+            let queries = self.handler.queries.get().cloned().unwrap_or_default();
             let InternalQuery { schema, passport, batches } =
                 queries.start(user.clone(), sql, zone).await?;
             return Ok(Query { schema, passport: Passport::parse(passport.to_json())?, batches });
@@ -83,14 +84,14 @@ impl Access {
         let mut closings = Vec::new();
         // Without metrics, only a user who may close months gets them.
         if metrics.is_empty()
-            && self.admin.permit(&self.principal, Action::CloseMonths, tenant).is_err()
+            && self.handler.base.permit(&self.principal, Action::CloseMonths, tenant).is_err()
         {
             return Ok(closings);
         }
         let mut asked =
             pb::ListClosingsRequest { metrics, page_size: u32::MAX, ..Default::default() };
         loop {
-            let page = self.admin.list_closings(self.request(asked.clone())).await?;
+            let page = self.handler.metrics.list_closings(self.request(asked.clone())).await?;
             closings.extend(page.closings);
             if page.next_page_token.is_empty() {
                 return Ok(closings);
@@ -102,7 +103,7 @@ impl Access {
     #[boxed]
     async fn listed_marts(&self) -> Result<Vec<pb::Mart>, Error> {
         let asked = pb::ListMartsRequest { page_size: u32::MAX, ..Default::default() };
-        Ok(self.admin.list_marts(self.request(asked)).await?.marts)
+        Ok(self.handler.marts.list_marts(self.request(asked)).await?.marts)
     }
 }
 
@@ -139,7 +140,7 @@ impl Reader for Access {
     }
 
     fn empty_tables(&self) -> Result<Vec<String>, Error> {
-        let view = self.admin.services().catalog.view();
+        let view = self.handler.base.services().catalog.view();
         let mut names = Vec::new();
         for table in view.tables(self.principal.tenant_id)? {
             let table = view.committed_table(table)?;

@@ -7,31 +7,42 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_server::auth::Action;
-use lakewright_server::backup::message;
+use lakewright_server::backup::{Backups, message};
+use lakewright_server::cluster::links::Links;
 use sha2::{Digest as _, Sha256};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
+use crate::base::Base;
 use crate::convert::time;
 use crate::pages::{newest_first, page};
-use crate::service::AdminService;
 
 /// Bytes per streamed message.
 const CHUNK: usize = 1 << 20;
 
 type Chunk = Result<pb::BackupChunk, Status>;
 
-impl AdminService {
+/// Handles the calls on backups.
+#[derive(Clone)]
+pub(crate) struct BackupHandler {
+    pub base: Arc<Base>,
+    pub backups: Arc<Backups>,
+    pub links: Links,
+}
+
+impl BackupHandler {
     pub(crate) async fn create_backup(
         &self,
         request: Request<pb::CreateBackupRequest>,
     ) -> Result<pb::Backup, Error> {
-        let caller = self.caller(&request, "", Action::ManageBackups)?;
-        self.audit_read(&caller.principal, "copy the whole catalog to the object store").await?;
+        let caller = self.base.caller(&request, "", Action::ManageBackups)?;
+        self.base
+            .audit_read(&caller.principal, "copy the whole catalog to the object store")
+            .await?;
         // Use a separate task so that a disconnect cannot leave a partial backup.
-        let backups = Arc::clone(self.backups());
-        let written = self.services().work.spawn(async move { backups.create().await }).await;
+        let backups = Arc::clone(&self.backups);
+        let written = self.base.services().work.spawn(async move { backups.create().await }).await;
         let backup = written.map_err(|e| {
             Error::new(ErrorCode::Internal, format!("the backup task failed: {e}"))
         })??;
@@ -42,9 +53,10 @@ impl AdminService {
         &self,
         request: Request<pb::ListBackupsRequest>,
     ) -> Result<pb::ListBackupsResponse, Error> {
-        self.caller(&request, "", Action::ManageBackups)?;
-        let listing = self.backups().list().await?;
+        self.base.caller(&request, "", Action::ManageBackups)?;
+        let listing = self.backups.list().await?;
         let held = self
+            .base
             .services()
             .catalog
             .view()
@@ -66,12 +78,12 @@ impl AdminService {
         &self,
         request: Request<pb::VerifyBackupRequest>,
     ) -> Result<ReceiverStream<Result<pb::BackupVerification, Status>>, Error> {
-        self.caller(&request, "", Action::ManageBackups)?;
+        self.base.caller(&request, "", Action::ManageBackups)?;
         let read_all = request.get_ref().read_all;
-        let (backups, data) = (Arc::clone(self.backups()), self.links().data.clone());
-        let stop = self.services().stop_fetching.clone();
+        let (backups, data) = (Arc::clone(&self.backups), self.links.data.clone());
+        let stop = self.base.services().stop_fetching.clone();
         let (sender, receiver) = mpsc::channel(1);
-        self.services().work.spawn(async move {
+        self.base.services().work.spawn(async move {
             if let Some(result) =
                 stop.run_until_cancelled(Box::pin(backups.verify(&data, read_all))).await
             {
@@ -86,10 +98,10 @@ impl AdminService {
         &self,
         request: Request<pb::ExportBackupRequest>,
     ) -> Result<ReceiverStream<Chunk>, Error> {
-        let caller = self.caller(&request, "", Action::ManageBackups)?;
-        let (mut copy, backup) = self.backups().copy().await?;
+        let caller = self.base.caller(&request, "", Action::ManageBackups)?;
+        let (mut copy, backup) = self.backups.copy().await?;
         // Write the audit entry before sending any data.
-        self.audit_read(&caller.principal, "export the whole catalog").await?;
+        self.base.audit_read(&caller.principal, "export the whole catalog").await?;
         let (sender, receiver) = mpsc::channel::<Chunk>(4);
         // Stops at the next chunk if the caller disconnects.
         tokio::task::spawn_blocking(move || {
@@ -124,8 +136,9 @@ impl AdminService {
         &self,
         request: Request<pb::ReleaseBackupRequest>,
     ) -> Result<pb::ReleaseBackupResponse, Error> {
-        let caller = self.caller(&request, "", Action::ManageBackups)?;
+        let caller = self.base.caller(&request, "", Action::ManageBackups)?;
         let held = self
+            .base
             .services()
             .catalog
             .view()
@@ -133,7 +146,7 @@ impl AdminService {
             .map_err(Error::from)?
             .is_some_and(|c| c.held_until.is_some());
         if held {
-            self.propose(&caller.principal, "", Command::HoldObjects { until: None }).await?;
+            self.base.propose(&caller.principal, "", Command::HoldObjects { until: None }).await?;
         }
         Ok(pb::ReleaseBackupResponse { released: held })
     }

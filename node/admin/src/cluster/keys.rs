@@ -9,23 +9,23 @@ use lakewright_server::auth::Action;
 use lakewright_server::secrets::{KeyRing, Purpose};
 use tonic::Request;
 
-use crate::service::AdminService;
+use super::ClusterHandler;
 
 /// Secrets per command, at about 400 bytes each.
 const BATCH: usize = 1_000;
 
-impl AdminService {
+impl ClusterHandler {
     pub(crate) async fn verify_key_copy(
         &self,
         request: Request<pb::VerifyKeyCopyRequest>,
     ) -> Result<pb::VerifyKeyCopyResponse, Error> {
-        let caller = self.caller(&request, "", Action::ManageNodes)?;
+        let caller = self.base.caller(&request, "", Action::ManageNodes)?;
         let fingerprint = request.into_inner().key_fingerprint;
         // The audit log shows the value, so a key that was sent by mistake must not reach it.
         if hex::decode_to_slice(&fingerprint, &mut [0; 16]).is_err() {
             return Err(invalid("key_fingerprint must have 32 hexadecimal digits"));
         }
-        self.propose(&caller.principal, "", Command::NoteKeyExport(fingerprint)).await?;
+        self.base.propose(&caller.principal, "", Command::NoteKeyExport(fingerprint)).await?;
         Ok(pb::VerifyKeyCopyResponse {})
     }
 
@@ -33,17 +33,17 @@ impl AdminService {
         &self,
         request: Request<pb::ResealSecretsRequest>,
     ) -> Result<pb::ResealSecretsResponse, Error> {
-        let caller = self.caller(&request, "", Action::ManageNodes)?;
-        let key_fingerprint = self.keys().current.fingerprint();
+        let caller = self.base.caller(&request, "", Action::ManageNodes)?;
+        let key_fingerprint = self.base.keys().current.fingerprint();
         let mut resealed = 0;
         loop {
-            let found = find_stale_secrets(&self.services().catalog.view(), &key_fingerprint)
+            let found = find_stale_secrets(&self.base.services().catalog.view(), &key_fingerprint)
                 .map_err(Error::from)?;
             let is_last = found.is_empty();
-            let batch = reencrypt_batch(self.keys(), found)?;
+            let batch = reencrypt_batch(self.base.keys(), found)?;
             resealed += batch.len() as u64;
             let batch = Reseal { fingerprint: is_last.then(|| key_fingerprint.clone()), ..batch };
-            match self.propose(&caller.principal, "", Command::Reseal(batch)).await {
+            match self.base.propose(&caller.principal, "", Command::Reseal(batch)).await {
                 Ok(_) if is_last => {
                     return Ok(pb::ResealSecretsResponse { resealed, key_fingerprint });
                 }

@@ -6,6 +6,8 @@ pub(crate) mod node;
 mod place;
 mod scrub;
 
+use std::sync::Arc;
+
 use lakewright_actors::placement::UnitId;
 use lakewright_actors::supervision::root::{Work, work_of};
 use lakewright_api::admin as pb;
@@ -14,40 +16,53 @@ use lakewright_catalog::keyspace::Nodes;
 use lakewright_catalog::records::{JoinToken, NodeRecord, NodeState};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::{Error, ErrorCode, NodeId, TenantId};
+use lakewright_raft::RaftStatus;
 use lakewright_server::auth::Action;
 use lakewright_server::cluster::leader::health::seen;
 use lakewright_server::cluster::leader::reconciler::unplaced;
 use lakewright_server::cluster::links::Links;
 use lakewright_server::cluster::{clock, quorum};
+use lakewright_server::scrub::Scrubber;
 use lakewright_storage::clock::now_us;
 use sha2::{Digest as _, Sha256};
 use tonic::Request;
 
 use super::access::{not_found, principal};
 use super::convert::time;
-use super::service::AdminService;
+use crate::base::Base;
+use crate::node_info::NodeInfo;
 
 const DEFAULT_TTL_S: i64 = 3_600;
 const LONGEST_TTL_S: i64 = 7 * 86_400;
 
-impl AdminService {
+/// Handles the calls on nodes, members, the cluster key and scrubs.
+#[derive(Clone)]
+pub(crate) struct ClusterHandler {
+    pub base: Arc<Base>,
+    pub facts: Arc<NodeInfo>,
+    pub links: Links,
+    pub raft: RaftStatus,
+    pub scrubber: Arc<Scrubber>,
+}
+
+impl ClusterHandler {
     pub(super) async fn get_cluster(
         &self,
         request: Request<pb::GetClusterRequest>,
     ) -> Result<pb::Cluster, Error> {
         principal(&request)?;
-        let links = self.links();
-        let catalog = &self.services().catalog;
+        let links = &self.links;
+        let catalog = &self.base.services().catalog;
         let (members, work) =
             (catalog.view().members().map_err(Error::from)?, work(catalog).map_err(Error::from)?);
         let alone = members.len() < 2;
         let needed = quorum::needed(links, &members).await;
-        let leader = self.raft_state().leader;
+        let leader = self.raft.state().leader;
         let checked = |n: &NodeRecord| pb::Member {
             needed_for_quorum: needed.contains(&n.id.0),
             ..member(n, links, &work, alone)
         };
-        let id = catalog.view().public_id(&self.services().cluster)?;
+        let id = catalog.view().public_id(&self.base.services().cluster)?;
         Ok(pb::Cluster {
             id: id.to_string(),
             leader,
@@ -60,8 +75,8 @@ impl AdminService {
         &self,
         request: Request<pb::CheckClockRequest>,
     ) -> Result<pb::ClockStatus, Error> {
-        let caller = self.caller(&request, "", Action::ManageNodes)?;
-        let catalog = &self.services().catalog;
+        let caller = self.base.caller(&request, "", Action::ManageNodes)?;
+        let catalog = &self.base.services().catalog;
         if request.get_ref().accept {
             clock::rewind(catalog, Some(caller.principal.email.as_str())).await?;
         }
@@ -80,9 +95,9 @@ impl AdminService {
         &self,
         request: Request<pb::CreateJoinTokenRequest>,
     ) -> Result<pb::CreateJoinTokenResponse, Error> {
-        let caller = self.caller(&request, "", Action::ManageNodes)?;
+        let caller = self.base.caller(&request, "", Action::ManageNodes)?;
         let r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
         let ttl = r.ttl.map_or(DEFAULT_TTL_S, |d| d.seconds);
         if !(1..=LONGEST_TTL_S).contains(&ttl) {
             return Err(Error::new(
@@ -98,12 +113,12 @@ impl AdminService {
         let token = JoinToken { created_at, expires_at, used_by: None };
         let command = Command::CreateJoinToken { hash, token };
         let own = command.created_id();
-        if self.make(&by, command).await?.id != own {
+        if self.base.make(&by, command).await?.id != own {
             let message = "this request already created a join token, which cannot be shown again; if \
                  you lost it, retry with a new request_id and let the first token expire";
             return Err(Error::new(ErrorCode::AlreadyExists, message));
         }
-        let members = self.services().catalog.view().members().map_err(Error::from)?;
+        let members = self.base.services().catalog.view().members().map_err(Error::from)?;
         let join =
             members.into_iter().filter(|n| n.state == NodeState::Active).map(|n| n.cluster_address);
         Ok(pb::CreateJoinTokenResponse {
@@ -117,7 +132,7 @@ impl AdminService {
         &self,
         request: Request<pb::SetMemberStateRequest>,
     ) -> Result<pb::Member, Error> {
-        let caller = self.caller(&request, "", Action::ManageNodes)?;
+        let caller = self.base.caller(&request, "", Action::ManageNodes)?;
         let r = request.into_inner();
         let node = NodeId(r.node);
         let state = match r.state() {
@@ -133,20 +148,21 @@ impl AdminService {
             }
         };
         let expected = Resource::Member(node).at(&r.etag);
-        self.propose_if(
-            &caller.principal,
-            &r.request_id,
-            expected,
-            Command::SetNodeState { node, state },
-        )
-        .await?;
-        let catalog = &self.services().catalog;
+        self.base
+            .propose_if(
+                &caller.principal,
+                &r.request_id,
+                expected,
+                Command::SetNodeState { node, state },
+            )
+            .await?;
+        let catalog = &self.base.services().catalog;
         let record = catalog
             .view()
             .get::<Nodes>(&node)
             .map_err(Error::from)?
             .ok_or_else(|| not_found(format_args!("node {node}")))?;
-        Ok(member(&record, self.links(), &work(catalog).map_err(Error::from)?, false))
+        Ok(member(&record, &self.links, &work(catalog).map_err(Error::from)?, false))
     }
 }
 

@@ -13,27 +13,28 @@ use lakewright_server::cluster::leader::health::seen;
 use lakewright_server::platform::memory::resident_bytes;
 use tonic::Request;
 
+use super::ClusterHandler;
 use crate::access::principal;
 use crate::convert::{self, time};
-use crate::service::AdminService;
 
-impl AdminService {
+impl ClusterHandler {
     pub(crate) async fn get_node(
         &self,
         request: Request<pb::GetNodeRequest>,
     ) -> Result<pb::Node, Error> {
         let principal = principal(&request)?;
         let is_confirmed = request.extensions().get::<Unconfirmed>().is_none();
-        let facts = self.facts();
-        let health = &self.links().health;
-        let readiness = health.readiness(self.services());
-        let cluster_id = self.services().catalog.view().public_id(&self.services().cluster)?;
-        let silent = self.links().news.silent();
-        let mut dead = self.services().catalog.view().members()?;
+        let facts = &self.facts;
+        let health = &self.links.health;
+        let readiness = health.readiness(self.base.services());
+        let cluster_id =
+            self.base.services().catalog.view().public_id(&self.base.services().cluster)?;
+        let silent = self.links.news.silent();
+        let mut dead = self.base.services().catalog.view().members()?;
         dead.retain(|member| seen(member, &silent) == NodeState::Dead);
         let mut node = pb::Node {
             dead_nodes: dead.iter().map(|member| member.id.0).collect(),
-            id: self.services().node.0,
+            id: self.base.services().node.0,
             version: lakewright_proto::version!().to_owned(),
             name: facts.name.clone(),
             cluster_id: cluster_id.to_string(),
@@ -48,7 +49,7 @@ impl AdminService {
             problems: Vec::new(),
             warnings: Vec::new(),
             advice: Vec::new(),
-            raft: Some(self.raft_state()),
+            raft: Some(self.raft.state()),
             started_at: Some(time(facts.started_at)),
             zone: facts.zone.clone(),
             labels: facts.labels.clone().into_iter().collect(),
@@ -56,10 +57,10 @@ impl AdminService {
             layers: Vec::new(),
         };
         let tenant_filter = (!principal.is_system_admin).then_some(principal.tenant_id);
-        let problems = health.problems(self.services(), tenant_filter);
-        let of_copy = self.services().catalog.view().site()?.notice();
+        let problems = health.problems(self.base.services(), tenant_filter);
+        let of_copy = self.base.services().catalog.view().site()?.notice();
         // Tenants can do nothing about the key.
-        let of_key = health.key_warning(self.services()).filter(|_| principal.is_of_system);
+        let of_key = health.key_warning(self.base.services()).filter(|_| principal.is_of_system);
         for warning in of_key.into_iter().chain(of_copy.filter(|notice| !problems.contains(notice)))
         {
             node.warnings.push(advice::text(warning, &mut node.advice));
@@ -71,7 +72,7 @@ impl AdminService {
         let maintains = authorize(&principal, Action::MaintainTables, principal.tenant_id).is_ok();
         if (maintains || principal.is_system_admin) && is_confirmed {
             node.problems
-                .extend(lakewright_actors::repair::problems(self.services(), tenant_filter)?);
+                .extend(lakewright_actors::repair::problems(self.base.services(), tenant_filter)?);
         }
         if !node.problems.is_empty() {
             node.health = pb::NodeHealth::Degraded as i32;
@@ -83,7 +84,7 @@ impl AdminService {
             // The token may have been revoked, so omit the sizes of tables.
             return Ok(node);
         }
-        let catalog = &self.services().catalog;
+        let catalog = &self.base.services().catalog;
         let tenants = if principal.is_system_admin {
             catalog.tenants().map_err(Error::from)?
         } else {

@@ -8,19 +8,19 @@ use lakewright_proto::{Error, invalid};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use super::ClusterHandler;
 use crate::access::not_found;
-use crate::service::AdminService;
 
-impl AdminService {
+impl ClusterHandler {
     pub(crate) async fn check_place(
         &self,
         request: Request<pb::CheckPlaceRequest>,
     ) -> Result<pb::PlaceStatus, Error> {
-        let caller = self.caller(&request, "", Action::ManageNodes)?;
+        let caller = self.base.caller(&request, "", Action::ManageNodes)?;
         for command in self.place_commands(request.get_ref())? {
-            self.propose(&caller.principal, "", Command::Site(command)).await?;
+            self.base.propose(&caller.principal, "", Command::Site(command)).await?;
         }
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let site = view.site()?;
         let state = match (site.clone_id, site.copy) {
             _ if site.is_undecided() => "undecided",
@@ -31,7 +31,7 @@ impl AdminService {
         let urls: BTreeSet<String> = site.places.iter().map(|place| place.url.clone()).collect();
         Ok(pb::PlaceStatus {
             state: state.to_owned(),
-            cluster_id: view.public_id(&self.services().cluster)?.to_string(),
+            cluster_id: view.public_id(&self.base.services().cluster)?.to_string(),
             places: urls.into_iter().collect(),
             paused: view.paused_integrations(None)?.into_keys().collect(),
             notice: site.notice().unwrap_or_default().text,
@@ -43,7 +43,7 @@ impl AdminService {
             (true, false, []) => Ok(vec![SiteCommand::Moved]),
             (false, true, []) => Ok(vec![SiteCommand::Cloned]),
             (false, false, names) => {
-                let paused = self.services().catalog.view().paused_integrations(None)?;
+                let paused = self.base.services().catalog.view().paused_integrations(None)?;
                 let resume = |name: &String| {
                     let found = paused.get(name).cloned().map(SiteCommand::Resume);
                     found.ok_or_else(|| not_found(format_args!("paused integration {name:?}")))

@@ -11,33 +11,28 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
-use crate::service::AdminService;
+use super::ClusterHandler;
 
-impl AdminService {
-    /// Returns the node's scrubber.
-    pub fn scrubber(&self) -> &Arc<scrub::Scrubber> {
-        &self.scrubber
-    }
-
+impl ClusterHandler {
     pub(crate) async fn get_scrub(
         &self,
         request: Request<pb::GetScrubRequest>,
     ) -> Result<pb::ScrubStatus, Error> {
-        self.caller(&request, "", Action::ManageBackups)?;
-        scrub::status(&self.services().store).await
+        self.base.caller(&request, "", Action::ManageBackups)?;
+        scrub::status(&self.base.services().store).await
     }
 
     pub(crate) async fn run_scrub(
         &self,
         request: Request<pb::RunScrubRequest>,
     ) -> Result<ReceiverStream<Result<pb::ScrubPass, Status>>, Error> {
-        let caller = self.caller(&request, "", Action::ManageBackups)?;
+        let caller = self.base.caller(&request, "", Action::ManageBackups)?;
         if request.get_ref().accept_losses {
-            repair::accept_losses(self.services(), &caller.principal.email).await?;
+            repair::accept_losses(self.base.services(), &caller.principal.email).await?;
         }
-        let (services, scrubber) = (Arc::clone(self.services()), Arc::clone(self.scrubber()));
+        let (services, scrubber) = (Arc::clone(self.base.services()), Arc::clone(&self.scrubber));
         let (is_unlimited, (sender, receiver)) = (request.get_ref().unlimited, mpsc::channel(1));
-        self.services().work.spawn(async move {
+        self.base.services().work.spawn(async move {
             let pass = scrubber.run_now(&services, is_unlimited);
             if let Some(result) = services.stop_fetching.run_until_cancelled(pass).await {
                 // The caller may have disconnected.

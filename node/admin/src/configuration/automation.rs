@@ -14,21 +14,14 @@ use lakewright_proto::{Error, ErrorCode, boxed, quote};
 use lakewright_query::activity::Client;
 use lakewright_server::auth::{Action, Principal, authorize};
 
-use super::change::Context;
-use super::drift;
+use super::change::{Context, configuring};
 use super::secrets::MISSING_SECRET;
+use super::{ConfigurationHandler, drift};
 use crate::access::Caller;
-use crate::service::AdminService;
 
 const WITHHELD: &str = "the reason is withheld, because it may quote data";
 /// Each missing secret takes another plan. With this many, all given values are used at once.
 const MAX_MISSING_SECRETS: usize = 8;
-
-/// Returns the caller with the permissions that the configuration of their tenant needs.
-pub(super) fn configuring(caller: &Caller) -> Caller {
-    let principal = Principal { configures: Some(caller.tenant.id), ..caller.principal.clone() };
-    Caller { principal, tenant: caller.tenant.clone() }
-}
 
 fn refusal(message: impl Into<String>) -> Error {
     Error::new(ErrorCode::PermissionDenied, message)
@@ -58,7 +51,7 @@ fn acting(caller: &Caller, action: Action) -> Result<Caller, Error> {
     }
 }
 
-impl AdminService {
+impl ConfigurationHandler {
     /// Plans or applies a tenant's files, with the rights that the caller's roles give for that.
     #[boxed]
     pub(super) async fn configure_for(
@@ -163,7 +156,7 @@ pub(super) fn require_safe(
 fn require_known_issuer(cx: Context<'_>, provider: &str) -> Result<(), Error> {
     let provider: serde_yaml_ng::Value = serde_yaml_ng::from_str(provider).unwrap_or_default();
     let issuer = provider["issuer"].as_str().unwrap_or_default();
-    let view = cx.admin.services().catalog.view();
+    let view = cx.handler.base.services().catalog.view();
     for tenant in [cx.id(), cx.caller.principal.tenant_id] {
         if view.get::<IdentityProviders>(&tenant)?.is_some_and(|known| known.issuer == issuer) {
             return Ok(());
@@ -179,7 +172,7 @@ fn require_known_issuer(cx: Context<'_>, provider: &str) -> Result<(), Error> {
 fn require_no_data(cx: Context<'_>, change: &pb::ConfigurationChange) -> Result<(), Error> {
     let name = &change.name;
     let webhook: serde_yaml_ng::Value = serde_yaml_ng::from_str(&change.after).unwrap_or_default();
-    let watches = cx.admin.services().catalog.view().scan::<Watches>(&cx.id())?;
+    let watches = cx.handler.base.services().catalog.view().scan::<Watches>(&cx.id())?;
     let why = if watches.iter().any(|(_, watch)| watch.webhook.as_ref() == Some(name)) {
         "a watch sends figures to it"
     } else if webhook["format"].as_str() == Some("openlineage") {

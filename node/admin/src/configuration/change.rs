@@ -9,20 +9,20 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::records::{AccessRules, AppliedNames, User};
 use lakewright_proto::{Error, TenantId, UserId};
 use lakewright_query::activity::Client;
-use lakewright_server::auth::Action;
+use lakewright_server::auth::{Action, Principal};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tonic::Request;
 
+use super::ConfigurationHandler;
 use super::files::{Files, yaml};
 use super::ownership::Ownership;
 use crate::access::Caller;
-use crate::service::AdminService;
 
 /// One export or application.
 #[derive(Clone, Copy)]
 pub(super) struct Context<'a> {
-    pub admin: &'a AdminService,
+    pub handler: &'a ConfigurationHandler,
     pub caller: &'a Caller,
     /// Where the call came from.
     pub client: Client,
@@ -52,7 +52,7 @@ impl Context<'_> {
     }
 
     pub(super) fn permit(&self, action: Action) -> Result<(), Error> {
-        self.admin.permit(&self.caller.principal, action, self.id())
+        self.handler.base.permit(&self.caller.principal, action, self.id())
     }
 
     /// Takes a file of resources by name. Returns `None` if the kind is to be left alone.
@@ -221,4 +221,10 @@ impl<'a> Steps<'a> {
             step.commands.push(command);
         }
     }
+}
+
+/// Returns the caller with the permissions that the configuration of their tenant needs.
+pub(super) fn configuring(caller: &Caller) -> Caller {
+    let principal = Principal { configures: Some(caller.tenant.id), ..caller.principal.clone() };
+    Caller { principal, tenant: caller.tenant.clone() }
 }

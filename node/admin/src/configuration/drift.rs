@@ -17,12 +17,12 @@ use serde_yaml_ng::Value;
 use sha2::{Digest as _, Sha256};
 use tonic::Request;
 
-use super::automation::configuring;
+use super::change::configuring;
 use super::files::Files;
-use super::lock;
 use super::variables::Variables;
+use super::{ConfigurationHandler, lock};
 use crate::access::Caller;
-use crate::service::AdminService;
+use crate::base::Base;
 
 /// The files that belong to one user, or that declare nothing.
 const UNTRACKED: [&str; 2] = ["questions.yaml", "access/external.yaml"];
@@ -112,7 +112,7 @@ fn declared(request: &pb::ApplyConfigurationRequest) -> Result<BTreeSet<String>,
 
 /// Returns a tenant's files, whatever the caller may read. They must not reach the caller.
 pub(super) async fn export(
-    admin: &AdminService,
+    handler: &ConfigurationHandler,
     caller: &Caller,
     client: Client,
 ) -> Result<Vec<pb::ConfigurationFile>, Error> {
@@ -120,7 +120,7 @@ pub(super) async fn export(
     let mut request = Request::new(pb::ExportConfigurationRequest { tenant });
     request.extensions_mut().insert(configuring(caller).principal);
     request.extensions_mut().insert(client);
-    Ok(Box::pin(admin.export_configuration(request)).await?.files)
+    Ok(Box::pin(handler.export_configuration(request)).await?.files)
 }
 
 /// Returns the version of each exported pack, which a tenant's settings and rates do not affect.
@@ -167,24 +167,24 @@ fn digests(exported: Vec<pb::ConfigurationFile>) -> Result<Digests, Error> {
 }
 
 pub(super) fn applied(
-    admin: &AdminService,
+    base: &Base,
     tenant: TenantId,
 ) -> Result<Option<AppliedConfiguration>, Error> {
-    Ok(admin.services().catalog.view().get::<AppliedConfigurations>(&tenant)?)
+    Ok(base.services().catalog.view().get::<AppliedConfigurations>(&tenant)?)
 }
 
 /// Returns the record of files that the tenant matches, unless it is the stored one.
 async fn renewed(
-    admin: &AdminService,
+    handler: &ConfigurationHandler,
     caller: &Caller,
     client: Client,
     request: &pb::ApplyConfigurationRequest,
     has_changes: bool,
 ) -> Result<Option<AppliedConfiguration>, Error> {
     let names = declared(request)?;
-    let mut resources = digests(export(admin, caller, client).await?)?;
+    let mut resources = digests(export(handler, caller, client).await?)?;
     resources.retain(|name, _| names.contains(name));
-    let old = applied(admin, caller.tenant.id)?.unwrap_or_default();
+    let old = applied(&handler.base, caller.tenant.id)?.unwrap_or_default();
     // Without pruning, other directories may hold the files that this one lacks.
     for (name, digest) in old.resources.iter().filter(|_| !request.prune) {
         let path = name.split(": ").next().unwrap_or_default();
@@ -199,23 +199,23 @@ async fn renewed(
 
 /// Records that the tenant matches the files of a request.
 pub(super) async fn note(
-    admin: &AdminService,
+    handler: &ConfigurationHandler,
     caller: &Caller,
     client: Client,
     request: &pb::ApplyConfigurationRequest,
     has_changes: bool,
 ) -> Result<(), Error> {
-    let catalog = &admin.services().catalog;
+    let catalog = &handler.base.services().catalog;
     if !catalog.supports(Feature::Version2)?
-        || !has_changes && renewed(admin, caller, client, request, false).await?.is_none()
+        || !has_changes && renewed(handler, caller, client, request, false).await?.is_none()
     {
         return Ok(());
     }
     // The lock keeps half of another application out of the record.
     let work = Box::pin(async {
-        if let Some(record) = renewed(admin, caller, client, request, has_changes).await? {
+        if let Some(record) = renewed(handler, caller, client, request, has_changes).await? {
             let command = Command::Fleet(caller.tenant.id, FleetCommand::NoteApplied(record));
-            admin.propose(&caller.principal, "", command).await?;
+            handler.base.propose(&caller.principal, "", command).await?;
         }
         Ok::<_, Error>(())
     });

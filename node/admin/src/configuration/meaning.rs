@@ -26,8 +26,8 @@ pub(super) async fn of(
     }
     let entities = proposal.packs.iter().flat_map(|candidate| &candidate.entities);
     effects.tables = entities.filter(|plan| !plan.is_unchanged()).map(entry).collect();
-    effects.definitions = cx.admin.definition_changes(proposal).await?;
-    match cx.admin.diff_quietly(proposal).await {
+    effects.definitions = cx.handler.packs.definition_changes(proposal).await?;
+    match cx.handler.packs.diff_quietly(proposal).await {
         Ok(report) => {
             effects.entities = report.entities.into_iter().map(without_examples).collect();
             (effects.marts, effects.metrics) = (report.marts, report.metrics);
@@ -46,7 +46,7 @@ async fn access_effects(
     planned: &Planned,
     access: &AccessChange,
 ) -> Result<Vec<String>, Error> {
-    let before = cx.admin.view_session(planned.proposal.tenant)?;
+    let before = cx.handler.base.view_session(planned.proposal.tenant)?;
     let after = (!planned.proposal.is_empty()).then(|| planned.session(cx)).transpose()?;
     let states = [
         AccessState { rules: &access.old, users: &access.old_users },

@@ -10,7 +10,7 @@ mod coverage_tests;
 mod definitions;
 mod drift;
 mod files;
-mod fleet;
+pub(crate) mod fleet;
 mod kinds;
 mod lock;
 mod meaning;
@@ -21,6 +21,7 @@ mod secrets;
 mod variables;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use lakewright_actors::services::in_progress::Work;
 use lakewright_api::admin as pb;
@@ -36,7 +37,19 @@ use self::ownership::Ownership;
 use self::plan::Plan;
 use self::variables::Variables;
 use crate::access::Caller;
-use crate::service::AdminService;
+use crate::base::Base;
+use crate::data::packs::PackHandler;
+use crate::data::sinks::SinkHandler;
+use crate::data::tables::TableHandler;
+use crate::identity::IdentityHandler;
+use crate::ingestion::ConnectorHandler;
+use crate::lake::LakeHandler;
+use crate::logins::Logins;
+use crate::tenancy::grants::GrantHandler;
+use crate::tenancy::users::UserHandler;
+use crate::tenancy::watches::WatchHandler;
+use crate::tenancy::watches::mail::server::MailServerHandler;
+use crate::tenancy::webhooks::WebhookHandler;
 
 /// The applied changes that an error names, because it travels in a header.
 const MAX_NAMED_CHANGES: usize = 20;
@@ -47,15 +60,33 @@ fn client_of<T>(request: &Request<T>) -> Client {
     request.extensions().get::<Client>().copied().unwrap_or_default()
 }
 
-impl AdminService {
+/// Exports, plans and applies the configuration of a tenant.
+#[derive(Clone)]
+pub(crate) struct ConfigurationHandler {
+    pub base: Arc<Base>,
+    pub identity: Arc<IdentityHandler>,
+    pub users: Arc<UserHandler>,
+    pub grants: Arc<GrantHandler>,
+    pub watches: Arc<WatchHandler>,
+    pub mail_server: Arc<MailServerHandler>,
+    pub webhooks: Arc<WebhookHandler>,
+    pub connectors: Arc<ConnectorHandler>,
+    pub tables: Arc<TableHandler>,
+    pub packs: Arc<PackHandler>,
+    pub sinks: Arc<SinkHandler>,
+    pub lake: Arc<LakeHandler>,
+    pub logins: Arc<Logins>,
+}
+
+impl ConfigurationHandler {
     pub(crate) async fn export_configuration(
         &self,
         request: Request<pb::ExportConfigurationRequest>,
     ) -> Result<pb::ExportConfigurationResponse, Error> {
-        let caller = &self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let caller = &self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
         let (client, secrets) = (client_of(&request), &BTreeMap::new());
         let ownership = &Ownership::default();
-        let cx = Context { admin: self, caller, client, prunes: false, ownership, secrets };
+        let cx = Context { handler: self, caller, client, prunes: false, ownership, secrets };
         Ok(pb::ExportConfigurationResponse { files: plan::export(cx).await?.into_messages() })
     }
 
@@ -63,7 +94,7 @@ impl AdminService {
         &self,
         request: Request<pb::ApplyConfigurationRequest>,
     ) -> Result<pb::ApplyConfigurationResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
         let (client, r) = (client_of(&request), request.into_inner());
         if r.files.is_empty() {
             return Err(invalid("there are no configuration files"));
@@ -71,10 +102,10 @@ impl AdminService {
             return self.configure_for(caller, client, r).await;
         }
         // A client that disconnects must not leave half of the changes.
-        let admin = self.clone();
+        let handler = self.clone();
         let task = tokio::spawn(async move {
-            let _busy = admin.services().in_progress.begin(Work::Request);
-            admin.configure_for(caller, client, r).await
+            let _busy = handler.base.services().in_progress.begin(Work::Request);
+            handler.configure_for(caller, client, r).await
         });
         task.await.map_err(|e| Error::new(ErrorCode::Internal, format!("cannot apply: {e}")))?
     }
@@ -88,9 +119,9 @@ impl AdminService {
     ) -> Result<pb::ApplyConfigurationResponse, Error> {
         let secrets = r.secrets.iter().map(|(name, value)| (name.to_lowercase(), value.clone()));
         let secrets = &BTreeMap::from_iter(secrets);
-        let ownership = &Ownership::read(self, &caller.tenant)?;
+        let ownership = &Ownership::read(&self.base, &caller.tenant)?;
         let cx =
-            Context { admin: self, caller: &caller, client, prunes: r.prune, ownership, secrets };
+            Context { handler: self, caller: &caller, client, prunes: r.prune, ownership, secrets };
         // This plan is made without the lock, so that only a permitted change can hold it.
         let (Plan { definitions, access, .. }, mut response) = planned(cx, &r).await?;
         require_reviewed(&r, &response)?;
@@ -108,10 +139,11 @@ impl AdminService {
         if !response.changes.is_empty() || ownership.is_outdated(r.prune) {
             let mut done = Vec::new();
             let work = Box::pin(apply(cx, &r, &mut done));
-            let result = Box::pin(lock::holding(&self.services().catalog, cx.id(), work)).await;
+            let result =
+                Box::pin(lock::holding(&self.base.services().catalog, cx.id(), work)).await;
             response = result.map_err(|e| with_progress(e, &done))?;
         }
-        if let Err(mut e) = self.await_rebuilds(cx.id()).await {
+        if let Err(mut e) = self.tables.await_rebuilds(cx.id()).await {
             caller.withhold(&mut e.message);
             return Err(e);
         }
@@ -127,7 +159,7 @@ async fn apply(
 ) -> Result<pb::ApplyConfigurationResponse, Error> {
     let (mut first, mut attempts) = (None::<pb::ApplyConfigurationResponse>, 0);
     loop {
-        let ownership = &Ownership::read(cx.admin, &cx.caller.tenant)?;
+        let ownership = &Ownership::read(&cx.handler.base, &cx.caller.tenant)?;
         let cx = Context { ownership, ..cx };
         let (plan, response) = planned(cx, r).await?;
         let is_remainder = first

@@ -12,7 +12,7 @@ use lakewright_proto::{Error, Feature, TenantId, UserId};
 use lakewright_query::views::Views;
 use parking_lot::Mutex;
 
-use crate::service::AdminService;
+use crate::base::Base;
 
 type ByKind = BTreeMap<String, AppliedNames>;
 
@@ -39,8 +39,8 @@ struct Planned {
 }
 
 impl Ownership {
-    pub fn read(admin: &AdminService, tenant: &Tenant) -> Result<Self, Error> {
-        let stored = admin.services().catalog.view().scan::<AppliedResources>(&tenant.id)?;
+    pub fn read(base: &Base, tenant: &Tenant) -> Result<Self, Error> {
+        let stored = base.services().catalog.view().scan::<AppliedResources>(&tenant.id)?;
         let is_unrecorded =
             stored.is_empty() && (tenant.migrated_at.is_some() || !tenant.is_migrated());
         let stored = stored.into_iter().map(|((_, kind), names)| (kind, names)).collect();
@@ -128,11 +128,11 @@ impl Ownership {
     /// and again with `is_pruned` after the deletions.
     pub async fn record(
         &self,
-        admin: &AdminService,
+        base: &Base,
         tenant: TenantId,
         is_pruned: bool,
     ) -> Result<(), Error> {
-        let (catalog, changed) = (&admin.services().catalog, self.changed(is_pruned));
+        let (catalog, changed) = (&base.services().catalog, self.changed(is_pruned));
         // During a rolling upgrade nothing is recorded, so nothing is pruned.
         if !changed.is_empty() && catalog.supports(Feature::Version2)? {
             catalog.propose("node", Command::NoteApplied(tenant, changed)).await?;

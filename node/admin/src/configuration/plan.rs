@@ -84,7 +84,7 @@ fn rehearse(cx: Context<'_>, steps: &[Step<'_>]) -> Result<(), Error> {
     }
     let commands = Vec::from_iter(titled.iter().map(|(title, command)| (title.as_str(), *command)));
     if !commands.is_empty() {
-        cx.admin.services().catalog.store().rehearse(&cx.caller.tenant, &commands)?;
+        cx.handler.base.services().catalog.store().rehearse(&cx.caller.tenant, &commands)?;
     }
     Ok(())
 }
@@ -101,7 +101,7 @@ fn switch(cx: Context<'_>, steps: Vec<Command>, access: &access::Planned) -> Opt
 }
 
 fn require_proposable(cx: Context<'_>, command: Command) -> Result<(), Error> {
-    cx.admin.services().catalog.require(command.feature())?;
+    cx.handler.base.services().catalog.require(command.feature())?;
     if encode_command(&Envelope::new("", command))?.len() > MAX_COMMAND_BYTES {
         let message = format!(
             "the changed packs, views and access rules exceed {MAX_COMMAND_BYTES} bytes; apply some \
@@ -151,11 +151,11 @@ impl Plan<'_> {
         let after = before.split_off(first);
         // Builds can fail on the rows, so they come before any change.
         let commands = definitions.prepare(cx).await?;
-        cx.ownership.record(cx.admin, cx.id(), false).await?;
+        cx.ownership.record(&cx.handler.base, cx.id(), false).await?;
         run(before, done).await?;
         if let Some(command) = switch(cx, commands, &access) {
             if let Some(change) = &access.stored {
-                cx.admin.revoke_on_deleted(cx.caller, change).await?;
+                cx.handler.grants.revoke_on_deleted(cx.caller, change).await?;
             }
             crash::point("configuration.switch.before");
             definitions.commit(cx, command).await?;
@@ -165,7 +165,7 @@ impl Plan<'_> {
         }
         run(after, done).await?;
         if cx.prunes {
-            cx.ownership.record(cx.admin, cx.id(), true).await?;
+            cx.ownership.record(&cx.handler.base, cx.id(), true).await?;
         }
         Ok(())
     }

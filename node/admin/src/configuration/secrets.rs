@@ -94,7 +94,7 @@ pub(super) fn stored(
     of: ConnectorId,
     field: &str,
 ) -> Result<Option<Stored>, Error> {
-    let services = cx.admin.services();
+    let services = cx.handler.base.services();
     let sealed = services.catalog.view().get::<Secrets>(&(cx.id(), of, field.to_owned()))?;
     let Some(sealed) = sealed else { return Ok(None) };
     let text = services.secrets.open(cx.id(), of, field, &sealed)?;

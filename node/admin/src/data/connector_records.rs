@@ -11,10 +11,10 @@ use lakewright_catalog::records::{ConnectorStatus, Table};
 use lakewright_proto::{Advise as _, ConnectorId, Error, ErrorCode, RecordAddress, RunId, Step};
 use lakewright_server::auth::{Action, authorize};
 
+use super::tables::TableHandler;
 use crate::access::Caller;
-use crate::service::AdminService;
 
-impl AdminService {
+impl TableHandler {
     /// Undoes a connector's runs, the latest first. An interrupted removal can be repeated.
     pub(crate) async fn remove_connector_records(
         &self,
@@ -22,11 +22,11 @@ impl AdminService {
         name: &str,
         is_preview: bool,
     ) -> Result<pb::DeleteResponse, Error> {
-        let services = self.services();
+        let services = self.base.services();
         let tenant = caller.tenant.id;
         authorize(&caller.principal, Action::ManagePacks, tenant)?;
         authorize(&caller.principal, Action::ManageConnectors, tenant)?;
-        let connector = self.past_connector(tenant, name)?;
+        let connector = self.base.past_connector(tenant, name)?;
         let note = "Other records are kept, as are Bronze, table history and the earlier days of \
                     marts. Closed months may be restated.";
         let response = pb::DeleteResponse {
@@ -67,7 +67,7 @@ impl AdminService {
 
     /// Returns a run of the connector whose records are still in effect in a Silver table.
     fn last_run_in(&self, table: &Table, connector: ConnectorId) -> Result<Option<RunId>, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         for shard in shards(&view, table.tenant_id, &table.streams)? {
             if table.buckets == 0 || shard.connector_id != connector {
                 continue;

@@ -9,18 +9,18 @@ use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::views::{Views, base};
 use lakewright_search::index_of;
 
+use super::tables::TableHandler;
 use crate::access::Caller;
-use crate::delete::DeletionPlan;
-use crate::service::AdminService;
+use crate::deletion_plan::DeletionPlan;
 
-impl AdminService {
+impl TableHandler {
     pub(crate) fn plan_table_deletion(
         &self,
         caller: &Caller,
         table: &Table,
     ) -> Result<DeletionPlan, Error> {
         let shown = format!("{}.{}", table.layer, table.name);
-        let views = self.views(caller.tenant.id)?;
+        let views = self.base.views(caller.tenant.id)?;
         if let Some(view) = views.all.get(&table.name).filter(|_| table.layer == Layer::Gold) {
             let message = match view.is_table() {
                 true => {
@@ -35,7 +35,7 @@ impl AdminService {
             let message = format!("views read {shown}; drop {} first", Views::list(&readers));
             return Err(Error::new(ErrorCode::Conflict, message));
         }
-        let rules = self.services().catalog.view().get::<TenantRules>(&caller.tenant.id)?;
+        let rules = self.base.services().catalog.view().get::<TenantRules>(&caller.tenant.id)?;
         let policies = rules.unwrap_or_default().policies_where(|of, names| {
             of != shown && names.reads.keys().any(|read| base(read) == shown)
         });
@@ -43,10 +43,15 @@ impl AdminService {
             let message = format!("{policy} reads {shown}; alter the policy first");
             return Err(Error::new(ErrorCode::Conflict, message));
         }
-        let pins =
-            self.services().catalog.view().pinned_packs(caller.tenant.id).map_err(Error::from)?;
+        let pins = self
+            .base
+            .services()
+            .catalog
+            .view()
+            .pinned_packs(caller.tenant.id)
+            .map_err(Error::from)?;
         for record in pins {
-            let pack = self.services().packs.pack(&self.services().catalog, &record.hash);
+            let pack = self.base.services().packs.pack(&self.base.services().catalog, &record.hash);
             let pack = pack.map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
             // A derived table would be recreated immediately.
             let name = index_of(&table.name).unwrap_or(&table.name);
@@ -69,10 +74,10 @@ impl AdminService {
              defines the table recreates it.",
             table.rows
         )];
-        if self.services().catalog.view().retained_offsets(table)?.is_some() {
+        if self.base.services().catalog.view().retained_offsets(table)?.is_some() {
             notes.push("Rows whose source records have expired cannot be recreated.".to_owned());
         }
-        notes.push(super::alter::undelete::undelete_note(table));
+        notes.push(undelete_note(table));
         let response = pb::DeleteResponse {
             what: format!("table {shown}"),
             id: table.id.to_string(),
@@ -81,4 +86,9 @@ impl AdminService {
         };
         Ok(DeletionPlan { what: vec![Deletion::Table(table.id)], response })
     }
+}
+
+/// Returns the note that says how a deletion is undone.
+pub(super) fn undelete_note(table: &Table) -> String {
+    format!("For a day, you can undelete {}.", table.name)
 }

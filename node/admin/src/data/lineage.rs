@@ -11,10 +11,10 @@ use lakewright_query::marts::stored_table;
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use super::explain::ExplainHandler;
 use super::marts::day_text;
 use crate::access::not_found;
 use crate::convert::time;
-use crate::service::AdminService;
 
 /// A table's starting commits may use 1/N of the node limit, leaving the rest for their inputs.
 const TABLE_COMMITS_SHARE: usize = 10;
@@ -51,12 +51,12 @@ struct Walk {
     response: pb::WalkLineageResponse,
 }
 
-impl AdminService {
+impl ExplainHandler {
     pub(crate) async fn walk_lineage(
         &self,
         request: Request<pb::WalkLineageRequest>,
     ) -> Result<pb::WalkLineageResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadLineage)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadLineage)?;
         let r = request.into_inner();
         let tenant = caller.tenant.id;
         let start = match &r.from {
@@ -75,7 +75,7 @@ impl AdminService {
             }
         };
         let walk = Walk {
-            catalog: self.services().catalog.clone(),
+            catalog: self.base.services().catalog.clone(),
             tenant,
             way: if r.direction() == pb::LineageDirection::Down {
                 Direction::Down
@@ -96,11 +96,11 @@ impl AdminService {
 
     /// Returns the named table, or the tables that a metric model or a view reads.
     async fn tables_behind(&self, tenant: TenantId, name: &str) -> Result<Vec<Table>, Error> {
-        let missing = match self.built_table(tenant, name).await {
+        let missing = match self.marts.built_table(tenant, name).await {
             Ok(table) => return Ok(vec![table]),
             Err(e) => e,
         };
-        let session = self.engine().session(tenant, None)?;
+        let session = self.base.engine().session(tenant, None)?;
         let quoted: Vec<String> =
             name.split('.').map(lakewright_proto::quote::identifier).collect();
         let planned = match session.plan(&format!("SELECT * FROM {}", quoted.join("."))).await {
@@ -109,7 +109,7 @@ impl AdminService {
         };
         let mut tables: Vec<Table> = Vec::new();
         for (layer, name) in session.tables_of(&planned)? {
-            let table = self.services().catalog.view().table_by_name(
+            let table = self.base.services().catalog.view().table_by_name(
                 tenant,
                 layer,
                 stored_table(layer, &name),

@@ -1,6 +1,7 @@
 //! Mart status and rebuild RPCs.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::{GoldBuild, Table};
@@ -13,19 +14,26 @@ use lakewright_storage::pack::{Days, Mart};
 use tonic::Request;
 
 use crate::access::not_found;
+use crate::base::Base;
 use crate::convert;
 use crate::pages::page;
-use crate::service::AdminService;
 
-impl AdminService {
+/// Handles the calls on marts.
+#[derive(Clone)]
+pub struct MartHandler {
+    pub(crate) base: Arc<Base>,
+}
+
+impl MartHandler {
     pub(crate) async fn list_marts(
         &self,
         request: Request<pb::ListMartsRequest>,
     ) -> Result<pb::ListMartsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let mut all =
-            status(self.services(), self.engine(), caller.tenant.id, None, now_us()).await?;
-        if let Some(session) = self.listing(&caller)? {
+            status(self.base.services(), self.base.engine(), caller.tenant.id, None, now_us())
+                .await?;
+        if let Some(session) = self.base.listing(&caller)? {
             all.retain(|status| session.is_granted(status.mart.layer, &status.mart.name));
         }
         let mut marts: Vec<pb::Mart> = all.into_iter().map(message).collect();
@@ -43,11 +51,12 @@ impl AdminService {
         &self,
         request: Request<pb::RebuildMartRequest>,
     ) -> Result<pb::Mart, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
         let (tenant, name) = (caller.tenant.id, &request.get_ref().mart);
         let reads = self.mart_status(tenant, &self.mart(tenant, name)?).await?.reads;
         if reads.iter().any(|table| table == "system.access_days") {
-            self.engine().activity().ask(tenant, activity::Request::Count).await?;
+            self.base.engine().activity().ask(tenant, activity::Request::Count).await?;
         }
         self.build_mart(tenant, name).await.map_err(|mut e| {
             if e.code != ErrorCode::Unavailable {
@@ -60,11 +69,11 @@ impl AdminService {
     /// Builds a mart in full, after its stale upstream marts.
     pub(crate) async fn build_mart(&self, tenant: TenantId, name: &str) -> Result<pb::Mart, Error> {
         let mart = self.mart(tenant, name)?;
-        let (admin, layer, name) = (self.clone(), mart.layer, mart.name.clone());
+        let (handler, layer, name) = (self.clone(), mart.layer, mart.name.clone());
         let build = async move {
             lakewright_marts::build(
-                admin.services(),
-                admin.engine(),
+                handler.base.services(),
+                handler.base.engine(),
                 tenant,
                 layer,
                 &name,
@@ -73,7 +82,7 @@ impl AdminService {
             .await
         };
         // Encoding files is CPU-intensive, so keep it off the request threads.
-        self.services().work.clone().of_tenant(tenant, Box::pin(build)).await?;
+        self.base.services().work.clone().of_tenant(tenant, Box::pin(build)).await?;
         self.mart_status(tenant, &mart).await.map(message)
     }
 
@@ -84,16 +93,22 @@ impl AdminService {
         tenant: TenantId,
         marts: Vec<(Layer, String)>,
     ) -> Result<BTreeMap<String, Error>, Error> {
-        let admin = self.clone();
+        let handler = self.clone();
         let build = async move {
-            lakewright_marts::make_current(admin.services(), admin.engine(), tenant, &marts).await
+            lakewright_marts::make_current(
+                handler.base.services(),
+                handler.base.engine(),
+                tenant,
+                &marts,
+            )
+            .await
         };
-        self.services().work.clone().of_tenant(tenant, Box::pin(build)).await
+        self.base.services().work.clone().of_tenant(tenant, Box::pin(build)).await
     }
 
     /// Finds a mart by its plain or qualified name.
     pub(crate) fn mart(&self, tenant: TenantId, name: &str) -> Result<Mart, Error> {
-        let all = self.engine().session(tenant, None)?.marts()?;
+        let all = self.base.engine().session(tenant, None)?.marts()?;
         let known: Vec<String> = all.iter().map(|(_, m)| m.name.clone()).collect();
         let found = all
             .into_iter()
@@ -106,20 +121,20 @@ impl AdminService {
 
     pub(crate) async fn mart_status(&self, tenant: TenantId, mart: &Mart) -> Result<Status, Error> {
         let mut found =
-            status(self.services(), self.engine(), tenant, Some(mart), now_us()).await?;
+            status(self.base.services(), self.base.engine(), tenant, Some(mart), now_us()).await?;
         found.pop().ok_or_else(|| not_found(format_args!("mart {:?}", mart.name)))
     }
 
     /// Finds a table. If it is that of a mart without a build, the error gives the reason.
     pub(crate) async fn built_table(&self, tenant: TenantId, name: &str) -> Result<Table, Error> {
         let name = name.strip_suffix("__days").unwrap_or(name);
-        let missing = match self.table(tenant, name) {
+        let missing = match self.base.table(tenant, name) {
             Ok(table) => return Ok(table),
             Err(e) => e,
         };
         let Ok(mart) = self.mart(tenant, name) else { return Err(missing) };
         let Some(why) = self.mart_status(tenant, &mart).await?.waiting else {
-            return self.table(tenant, name);
+            return self.base.table(tenant, name);
         };
         let message = format!("mart {}.{} has never been built: {why}", mart.layer, mart.name);
         Err(Error::new(missing.code, message))

@@ -1,6 +1,7 @@
 //! Upload validation and listing of embedding models.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_api::admin as pb;
@@ -14,16 +15,22 @@ use object_store::ObjectStoreExt as _;
 use object_store::path::Path;
 use tonic::Request;
 
+use crate::base::Base;
 use crate::convert::time;
 use crate::pages::page;
-use crate::service::AdminService;
 
 fn store_error(e: &object_store::Error) -> Error {
     Error::new(ErrorCode::Unavailable, format!("cannot access models in the object store: {e}"))
         .caused_by(e)
 }
 
-impl AdminService {
+/// Handles the calls on embedding models.
+#[derive(Clone)]
+pub(crate) struct ModelHandler {
+    pub base: Arc<Base>,
+}
+
+impl ModelHandler {
     /// Validates an upload and returns the model's path. A complete model is immutable because
     /// nodes cache it and stored vectors depend on it.
     pub(crate) async fn model_upload_path(
@@ -43,7 +50,7 @@ impl AdminService {
         }
         let place = paths::model(tenant, name);
         let config = Path::from(format!("{place}/{CONFIG}"));
-        let store = self.services().store.inner();
+        let store = self.base.services().store.inner();
         if first.clear && store.list(Some(&Path::from(place.as_str()))).next().await.is_none() {
             let message =
                 format!("model {name} does not exist").advise("; see `{}`", [Step::ListModels]);
@@ -66,9 +73,9 @@ impl AdminService {
         &self,
         request: Request<pb::ListModelsRequest>,
     ) -> Result<pb::ListModelsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadPacks)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadPacks)?;
         let r = request.into_inner();
-        let system = self.services().cluster.system_tenant;
+        let system = self.base.services().cluster.system_tenant;
         let mut models: BTreeMap<String, pb::Model> = BTreeMap::new();
         // A tenant's model overrides a shared model of the same name.
         for tenant in [system, caller.tenant.id] {
@@ -86,7 +93,7 @@ impl AdminService {
     /// Returns a tenant's fully uploaded models.
     async fn models(&self, tenant: TenantId) -> Result<BTreeMap<String, pb::Model>, Error> {
         let root = paths::models(tenant);
-        let mut found = self.services().store.inner().list(Some(&Path::from(root.as_str())));
+        let mut found = self.base.services().store.inner().list(Some(&Path::from(root.as_str())));
         let mut models: BTreeMap<String, pb::Model> = BTreeMap::new();
         while let Some(file) = found.try_next().await.map_err(|e| store_error(&e))? {
             let rest = file.location.as_ref().strip_prefix(&root).unwrap_or_default();

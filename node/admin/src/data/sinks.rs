@@ -1,5 +1,7 @@
 //! RPCs for sinks, which sync search indexes to external vector stores.
 
+use std::sync::Arc;
+
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
@@ -11,32 +13,40 @@ use lakewright_server::auth::{Action, authorize};
 use tonic::Request;
 
 use crate::access::not_found;
+use crate::base::Base;
 use crate::convert::time;
 use crate::pages::page;
-use crate::service::AdminService;
 
 /// Maximum bytes in a URL or secret.
 const MAX_TEXT: usize = 2_048;
 
-impl AdminService {
+/// Handles the calls on sinks.
+#[derive(Clone)]
+pub(crate) struct SinkHandler {
+    pub base: Arc<Base>,
+}
+
+impl SinkHandler {
     pub(crate) async fn create_sink(
         &self,
         request: Request<pb::CreateSinkRequest>,
     ) -> Result<pb::Sink, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         // A sink exports data, so creating one requires query permission.
         authorize(&caller.principal, Action::QueryData, tenant)?;
-        let (by, services) = (self.requester(&caller, &r.request_id, &r)?, self.services());
+        let (by, services) =
+            (self.base.requester(&caller, &r.request_id, &r)?, self.base.services());
         let created = match services.catalog.previous_result(&by)? {
             Some(created) => created,
             None => {
                 let sink = record(tenant, &r)?;
-                Box::pin(lakewright_sinks::check(services, self.engine(), &sink, &r.secret))
+                Box::pin(lakewright_sinks::check(services, self.base.engine(), &sink, &r.secret))
                     .await?;
-                let seal = || self.seal(tenant, sink.id, Sink::SECRET, 1, &r.secret);
+                let seal = || self.base.seal(tenant, sink.id, Sink::SECRET, 1, &r.secret);
                 let secret = (!r.secret.is_empty()).then(seal).transpose()?;
-                self.make(&by, Command::CreateSink(sink, secret)).await?
+                self.base.make(&by, Command::CreateSink(sink, secret)).await?
             }
         };
         let sink = services.catalog.view().get::<Sinks>(&(tenant, r.name.clone()))?;
@@ -48,8 +58,9 @@ impl AdminService {
         &self,
         request: Request<pb::ListSinksRequest>,
     ) -> Result<pb::ListSinksResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
-        let all = self.services().catalog.view().scan::<Sinks>(&caller.tenant.id)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
+        let all = self.base.services().catalog.view().scan::<Sinks>(&caller.tenant.id)?;
         let r = request.get_ref();
         let (sinks, next_page_token) =
             page(all, r.page_size, &r.page_token, |(_, sink)| sink.name.clone())?;
@@ -61,10 +72,11 @@ impl AdminService {
         &self,
         request: Request<pb::DeleteSinkRequest>,
     ) -> Result<pb::DeleteSinkResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
         let command = Command::DeleteSink(caller.tenant.id, r.name);
-        self.propose(&caller.principal, &r.request_id, command).await?;
+        self.base.propose(&caller.principal, &r.request_id, command).await?;
         Ok(pb::DeleteSinkResponse {})
     }
 }

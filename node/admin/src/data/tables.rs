@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use lakewright_actors::reprocess::verify::verify_index;
 use lakewright_actors::supervision::merge::key_buckets::key_buckets;
 use lakewright_actors::supervision::shard::intake;
 use lakewright_actors::transaction::files::held_by_stream;
@@ -12,45 +11,29 @@ use lakewright_api::cluster::CompactRequest;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{Buckets, TableQuality};
 use lakewright_catalog::records::Table;
-use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId, pages};
-use lakewright_query::SEARCH;
+use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, pages};
 use lakewright_server::auth::{Action, authorize};
+use lakewright_server::cluster::links::Links;
 use lakewright_storage::pack::FieldType;
 use lakewright_storage::table::stored_schema::decode_schema;
-use tokio::sync::oneshot;
 use tonic::Request;
 
 use crate::access::{Caller, not_found};
+use crate::base::Base;
 use crate::convert;
-use crate::follow::failure;
 use crate::pages::page;
-use crate::service::AdminService;
 
 /// Maximum reported lag, in Bronze commits.
 const LAG_CAP: usize = 1_000;
 
-impl AdminService {
-    /// Finds a table by ID, qualified name or unqualified name.
-    pub(crate) fn table(&self, tenant: TenantId, name: &str) -> Result<Table, Error> {
-        let view = self.services().catalog.view();
-        if let Ok(id) = name.parse::<TableId>() {
-            let table = view.table(id).map_err(Error::from)?;
-            return if table.tenant_id == tenant {
-                Ok(table)
-            } else {
-                Err(not_found(format_args!("table {name:?}")))
-            };
-        }
-        let all = view.tables(tenant).map_err(Error::from)?;
-        let (layer, plain) = name.split_once('.').map_or((None, name), |(l, n)| (Some(l), n));
-        let found = all
-            .into_iter()
-            .filter(|t| t.name == plain && layer.is_none_or(|l| l == t.layer.as_str()));
-        // Use the same search order as SQL.
-        let first = found.min_by_key(|t| SEARCH.iter().position(|l| *l == t.layer));
-        first.ok_or_else(|| not_found(format_args!("table {name:?}")))
-    }
+/// Handles the calls that describe, maintain and rebuild tables.
+#[derive(Clone)]
+pub(crate) struct TableHandler {
+    pub base: Arc<Base>,
+    pub links: Links,
+}
 
+impl TableHandler {
     /// `held` has the number of held files of each stream.
     fn table_message(
         &self,
@@ -66,7 +49,7 @@ impl AdminService {
             && authorize(&caller.principal, Action::ReadQuality, table.tenant_id).is_ok()
         {
             let key = (table.tenant_id, table.name.clone());
-            let quality = self.services().catalog.view().get::<TableQuality>(&key)?;
+            let quality = self.base.services().catalog.view().get::<TableQuality>(&key)?;
             message.open_dead_letters = quality.map_or(0, |summary| summary.unresolved());
         }
         Ok(message)
@@ -76,22 +59,22 @@ impl AdminService {
         &self,
         request: Request<pb::ListTablesRequest>,
     ) -> Result<pb::ListTablesResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let r = request.into_inner();
         let layer = convert::layer_of(r.layer());
         let mut all =
-            self.services().catalog.view().tables(caller.tenant.id).map_err(Error::from)?;
+            self.base.services().catalog.view().tables(caller.tenant.id).map_err(Error::from)?;
         all.retain(|t| layer.is_none_or(|l| t.layer == l));
         for table in &mut all {
-            *table = self.services().catalog.view().committed_table(table.clone())?;
+            *table = self.base.services().catalog.view().committed_table(table.clone())?;
         }
         let latest_version = all.iter().map(|t| t.version).max().unwrap_or_default();
-        if let Some(session) = self.listing(&caller)? {
+        if let Some(session) = self.base.listing(&caller)? {
             all.retain(|t| session.is_granted(t.layer, &t.name));
         }
         let key = |t: &Table| pages::key(&[&(t.layer as u8), &t.name]);
         let (rows, next_page_token) = page(all, r.page_size, &r.page_token, key)?;
-        let held = held_by_stream(&self.services().catalog.view(), caller.tenant.id)?;
+        let held = held_by_stream(&self.base.services().catalog.view(), caller.tenant.id)?;
         Ok(pb::ListTablesResponse {
             tables: rows
                 .iter()
@@ -107,7 +90,7 @@ impl AdminService {
         let Some(hash) = table.pack.as_ref().filter(|_| table.layer == Layer::Silver) else {
             return Ok(Vec::new());
         };
-        let pack = self.services().packs.pack(&self.services().catalog, hash)?;
+        let pack = self.base.services().packs.pack(&self.base.services().catalog, hash)?;
         let entities = pack.entities().iter().filter(|entity| entity.name() == table.subject);
         let columns = entities.flat_map(|entity| entity.fields());
         Ok(columns.filter(|def| def.kind == FieldType::Json).map(|def| def.name.clone()).collect())
@@ -117,9 +100,10 @@ impl AdminService {
         &self,
         request: Request<pb::DescribeTableRequest>,
     ) -> Result<pb::DescribeTableResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
-        let table = self.table(caller.tenant.id, &request.get_ref().table)?;
-        if self.listing(&caller)?.is_some_and(|own| !own.is_granted(table.layer, &table.name)) {
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
+        let table = self.base.table(caller.tenant.id, &request.get_ref().table)?;
+        if self.base.listing(&caller)?.is_some_and(|own| !own.is_granted(table.layer, &table.name))
+        {
             return Err(not_found(format_args!("table {:?}", request.get_ref().table)));
         }
         let schema = decode_schema(&table.name, &table.schema_ipc).map_err(Error::from)?;
@@ -138,8 +122,8 @@ impl AdminService {
             system: f.name().starts_with('_'),
         });
         let columns = columns.collect();
-        let key_buckets = key_buckets(self.services(), &table).map_err(Error::from)? as u32;
-        let view = self.services().catalog.view();
+        let key_buckets = key_buckets(self.base.services(), &table).map_err(Error::from)? as u32;
+        let view = self.base.services().catalog.view();
         let waiting =
             view.queue_after(table.id, CommitSeq(0), LAG_CAP).map_err(Error::from)?.len() as u64;
         let buckets = view.scan::<Buckets>(&table.id).map_err(Error::from)?;
@@ -155,7 +139,7 @@ impl AdminService {
             };
         let held = held_by_stream(&view, caller.tenant.id)?;
         drop(view);
-        let rule = intake::policy_of(self.services(), &table)?.map(|policy| policy.rule);
+        let rule = intake::policy_of(self.base.services(), &table)?.map(|policy| policy.rule);
         let slice = match rule {
             Some(lakewright_catalog::records::Rule::Replace(slice)) => {
                 lakewright_actors::transaction::slices::name_of(Some(&table), slice)?
@@ -173,67 +157,23 @@ impl AdminService {
         })
     }
 
-    pub(crate) async fn verify_table(
-        &self,
-        request: Request<pb::VerifyTableRequest>,
-    ) -> Result<pb::VerifyTableResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
-        let table = self.table(caller.tenant.id, &request.get_ref().table)?;
-        if table.buckets == 0 {
-            return Err(Error::new(
-                ErrorCode::InvalidArgument,
-                "only Silver tables have a key index to verify",
-            ));
-        }
-        let turn = self.acquire_verify_permit(caller.tenant.id).await?;
-        let (sender, receiver) = oneshot::channel();
-        let services = Arc::clone(self.services());
-        // Use a separate task so that temporary objects are removed even if the caller disconnects.
-        self.services().work.spawn(async move {
-            let mut sender = sender;
-            let outcome = verify_index(&services, table.id, sender.closed()).await;
-            drop(turn);
-            // The caller may have disconnected.
-            let _ = sender.send(outcome);
-        });
-        let lost = |_| {
-            Error::new(
-                ErrorCode::Unavailable,
-                "verification ended without a result; nothing was changed, so you can retry",
-            )
-        };
-        let report = receiver.await.map_err(lost)?.map_err(|e| failure("verification", e))?;
-        let keys = match Box::pin(self.check_keys(&caller.tenant, &table)).await {
-            // Damaged files also fail the query, and the faults describe them better.
-            Err(_) if !report.faults.is_empty() => Default::default(),
-            checked => checked?,
-        };
-        Ok(pb::VerifyTableResponse {
-            files_checked: report.files,
-            rows_checked: report.rows,
-            keys_checked: report.keys,
-            faults: report.faults.into_iter().chain(keys.fault(&table.name)).collect(),
-            duplicate_rows: keys.duplicates,
-            compares_spelling: keys.compares_spelling,
-        })
-    }
-
     /// Compacts a bucket on the node that owns it.
     async fn compact_bucket(&self, table: &Table, bucket: u32) -> Result<(), Error> {
         let failed = |e: &dyn std::fmt::Display| {
             Error::new(ErrorCode::Unavailable, format!("cannot compact {}: {e}", table.name))
         };
         let assigned = self
+            .base
             .services()
             .catalog
             .view()
             .get::<Buckets>(&(table.id, bucket))
             .map_err(Error::from)?
             .and_then(|b| b.assigned);
-        let elsewhere = assigned.filter(|node| *node != self.services().node);
+        let elsewhere = assigned.filter(|node| *node != self.base.services().node);
         let Some(node) = elsewhere else {
             return lakewright_actors::supervision::merge::compact_now(
-                self.services(),
+                self.base.services(),
                 table.id,
                 bucket,
             )
@@ -241,17 +181,12 @@ impl AdminService {
             .map_err(|e| failed(&e));
         };
         let address = self
-            .links()
+            .links
             .here
             .address_of(node.0)
             .ok_or_else(|| failed(&"the node that owns it is not a cluster member"))?;
         let request = CompactRequest { table: table.id.to_string(), bucket };
-        self.links()
-            .peers
-            .to(&address)?
-            .compact(request)
-            .await
-            .map_err(|s| failed(&s.message()))?;
+        self.links.peers.to(&address)?.compact(request).await.map_err(|s| failed(&s.message()))?;
         Ok(())
     }
 
@@ -259,12 +194,13 @@ impl AdminService {
         &self,
         request: Request<pb::CompactTableRequest>,
     ) -> Result<pb::CompactTableResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
-        let before = self.table(caller.tenant.id, &request.get_ref().table)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let before = self.base.table(caller.tenant.id, &request.get_ref().table)?;
         for bucket in 0..before.buckets {
             self.compact_bucket(&before, bucket).await?;
         }
-        let after = self.services().catalog.view().table(before.id).map_err(Error::from)?;
+        let after = self.base.services().catalog.view().table(before.id).map_err(Error::from)?;
         Ok(pb::CompactTableResponse {
             files_before: before.files,
             files_after: after.files,

@@ -1,6 +1,7 @@
 //! Lists, undoes and redoes the operations of a table.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 
 use lakewright_actors::repair::Retry;
 use lakewright_actors::supervision::shard::intake;
@@ -18,9 +19,12 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
 use super::history::add_files;
+use super::packs::PackHandler;
+use super::rule_question::rule_question;
+use super::verifications::Verifications;
+use crate::base::Base;
 use crate::convert;
 use crate::pages::{newest_first, page};
-use crate::service::AdminService;
 
 const MAX_LISTED: u32 = 10_000;
 
@@ -54,10 +58,20 @@ fn with_keys(operations: Vec<pb::TableOperation>) -> Vec<(String, pb::TableOpera
     keyed.collect()
 }
 
-impl AdminService {
+/// Handles the calls on the history of a table, and undoes operations.
+#[derive(Clone)]
+pub(crate) struct UndoHandler {
+    pub base: Arc<Base>,
+    pub verifications: Arc<Verifications>,
+    pub packs: Arc<PackHandler>,
+}
+
+impl UndoHandler {
     fn logged_table(&self, tenant: TenantId, name: &str) -> Result<Table, Error> {
-        let table =
-            self.table(tenant, &format!("silver.{name}")).or_else(|_| self.table(tenant, name))?;
+        let table = self
+            .base
+            .table(tenant, &format!("silver.{name}"))
+            .or_else(|_| self.base.table(tenant, name))?;
         if table.buckets == 0 {
             let message = format!(
                 "{}.{} is derived; specify the Silver table that was loaded",
@@ -68,23 +82,14 @@ impl AdminService {
         Ok(table)
     }
 
-    /// Returns the question about a table's rule, if files are held for it.
-    pub(crate) async fn rule_question(
-        &self,
-        table: &Table,
-    ) -> Result<Option<pb::RuleQuestion>, Error> {
-        let Some(choice) = intake::question(self.services(), table).await? else { return Ok(None) };
-        let is_keyed = intake::policy_of(self.services(), table)?.is_some_and(|of| of.is_keyed);
-        Ok(Some(lakewright_load::rule_question(&table.name, &choice, is_keyed)))
-    }
-
     pub(crate) async fn list_operations(
         &self,
         request: Request<pb::ListOperationsRequest>,
     ) -> Result<pb::ListOperationsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRuns)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadRuns)?;
         let table = self.logged_table(caller.tenant.id, &request.get_ref().table)?;
-        let open = self.services().catalog.view().transaction_on(table.tenant_id, &table.name)?;
+        let open =
+            self.base.services().catalog.view().transaction_on(table.tenant_id, &table.name)?;
         let open = open
             .map(|open| open.operation)
             .filter(|of| of.state == OperationState::Open && !of.runs.is_empty());
@@ -97,14 +102,14 @@ impl AdminService {
                 return Err(Error::new(ErrorCode::InvalidArgument, message));
             }
         } as usize;
-        let question = Box::pin(self.rule_question(&table)).await?;
-        let policy = intake::policy_of(self.services(), &table)?;
+        let question = Box::pin(rule_question(self.base.services(), &table)).await?;
+        let policy = intake::policy_of(self.base.services(), &table)?;
         let table_files = match policy {
-            Some(_) => files::listed(&intake::whole_ledger(self.services(), &table).await?),
+            Some(_) => files::listed(&intake::whole_ledger(self.base.services(), &table).await?),
             None => Vec::new(),
         };
-        let recent = history(self.services(), &table, limit + 1, r.files)?;
-        let view = self.services().catalog.view();
+        let recent = history(self.base.services(), &table, limit + 1, r.files)?;
+        let view = self.base.services().catalog.view();
         let withdrawn = view.withdrawn_from(&table)?;
         let undecided = Vec::from_iter(left_out(&view, &table)?.iter().map(Delivery::id));
         let mut operations = Vec::new();
@@ -152,15 +157,16 @@ impl AdminService {
         &self,
         request: Request<pb::UndoOperationRequest>,
     ) -> Result<ReceiverStream<Result<pb::UndoOperationResponse, Status>>, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         authorize(&caller.principal, Action::ManagePacks, caller.tenant.id)?;
         let table = self.logged_table(caller.tenant.id, &request.get_ref().table)?;
-        let (admin, (sender, answer)) = (self.clone(), mpsc::channel(1));
-        self.services().work.spawn(async move {
+        let (handler, (sender, answer)) = (self.clone(), mpsc::channel(1));
+        self.base.services().work.spawn(async move {
             let (tenant, by) = (caller.tenant.id, &caller.principal.email);
             tokio::select! {
                 () = sender.closed() => {}
-                result = Box::pin(admin.undo(tenant, by, &table.name, request.get_ref())) => {
+                result = Box::pin(handler.undo(tenant, by, &table.name, request.get_ref())) => {
                     drop(sender.send(result.map_err(Status::from)).await);
                 }
             }
@@ -183,11 +189,12 @@ impl AdminService {
         if !r.replace_file.is_empty() && r.choice != Question::APPLY {
             return Err(invalid("only the choice apply can replace a file"));
         }
-        let mut retry = Retry::new(self.services());
+        let mut retry = Retry::new(self.base.services());
         let mut undo = loop {
             let kind = OperationKind::Undo;
             let tx =
-                Transaction::begin(self.services(), by, tenant, table, kind, String::new()).await?;
+                Transaction::begin(self.base.services(), by, tenant, table, kind, String::new())
+                    .await?;
             let planned = match r.choice.as_str() {
                 "" => Undo::plan(tx, &target, r.redo).await,
                 _ if !r.replace_file.is_empty() => {
@@ -199,11 +206,13 @@ impl AdminService {
                 break planned?;
             }
         };
-        Box::pin(self.keep_selected_columns(tenant, table, &mut undo)).await?;
-        let pack =
-            undo.pack().map(|hash| self.pack_or_files(tenant, hash, Vec::new())).transpose()?;
+        Box::pin(self.packs.keep_selected_columns(tenant, table, &mut undo)).await?;
+        let pack = undo
+            .pack()
+            .map(|hash| self.packs.pack_or_files(tenant, hash, Vec::new()))
+            .transpose()?;
         if let Some(pack) = &pack {
-            Box::pin(self.check_pack(tenant, pack, Some(table))).await.map_err(|e| {
+            Box::pin(self.packs.check_pack(tenant, pack, Some(table))).await.map_err(|e| {
                 e.within(|why| format!("cannot restore the columns of {table}, because {why}"))
             })?;
         }
@@ -211,13 +220,13 @@ impl AdminService {
             Some(message(undo.operation(), undo.operation().state == OperationState::Undone));
         let notes = undo.notes.clone();
         let Effect { inserted, updated, deleted, unchanged } = if r.dry_run {
-            let _turn = self.acquire_verify_permit(tenant).await?;
+            let _turn = self.verifications.acquire_verify_permit(tenant).await?;
             undo.preview().await?
         } else {
             undo.apply().await?
         };
         if let Some(pack) = pack.filter(|_| !r.dry_run) {
-            self.after_pin(tenant, &pack).await;
+            self.packs.after_pin(tenant, &pack).await;
         }
         Ok(pb::UndoOperationResponse { operation, inserted, updated, deleted, unchanged, notes })
     }

@@ -22,11 +22,12 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Request;
 
+use super::packs::PackHandler;
 use crate::access::{Caller, not_found};
+use crate::base::Base;
 use crate::follow::{StreamItem, failure};
-use crate::ingestion::connector_delete::{deleted_at, is_predecessor};
-use crate::service::AdminService;
 use crate::sql::Columns;
+use crate::succession::{deleted_at, is_predecessor};
 
 /// A larger table is not grouped by its key columns if its key index implies the result.
 const MAX_CROSS_CHECKED: u64 = 1_000_000;
@@ -133,9 +134,16 @@ fn key_columns(entity: &Entity) -> Vec<String> {
     columns.unwrap_or_else(|| vec!["_source_key".to_owned()])
 }
 
-impl AdminService {
+/// Finds and repairs keys that do not identify records.
+#[derive(Clone)]
+pub struct UniqueKeyHandler {
+    pub(crate) base: Arc<Base>,
+    pub(crate) packs: Arc<PackHandler>,
+}
+
+impl UniqueKeyHandler {
     fn connectors_that_feed(&self, table: &Table) -> Result<Vec<Connector>, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let shards = shards(&view, table.tenant_id, &table.streams)?;
         let all = view.scan::<Connectors>(&table.tenant_id)?.into_iter().map(|(_, c)| c);
         Ok(all.filter(|c| shards.iter().any(|shard| shard.connector_id == c.id)).collect())
@@ -143,8 +151,8 @@ impl AdminService {
 
     /// Raises an alert when a table that compares its key as text gains duplicates.
     #[boxed]
-    pub async fn watch_keys(self) {
-        let (catalog, mut checked) = (&self.services().catalog, Checked::new());
+    pub async fn watch_keys(self: Arc<Self>) {
+        let (catalog, mut checked) = (&self.base.services().catalog, Checked::new());
         let started = catalog.view().all::<Tables>().unwrap_or_default();
         // Only tables that are written are worth a scan.
         let versions: HashMap<TableId, u64> = started
@@ -164,11 +172,11 @@ impl AdminService {
                 }
             }
         };
-        self.services().stop_fetching.run_until_cancelled(Box::pin(watch)).await;
+        self.base.services().stop_fetching.run_until_cancelled(Box::pin(watch)).await;
     }
 
     async fn report_duplicates(&self, table: &Table, checked: &mut Checked) -> Result<(), Error> {
-        let (services, last) = (self.services(), checked.get(&table.id).copied());
+        let (services, last) = (self.base.services(), checked.get(&table.id).copied());
         let is_due =
             last.is_none_or(|last| last.rows != table.rows && last.at.elapsed() >= RECHECK);
         if !is_due || !services.is_home(table.tenant_id) {
@@ -178,7 +186,9 @@ impl AdminService {
         let known = last.map_or(0, |last| last.duplicates);
         checked.insert(table.id, LastCheck { at: Instant::now(), rows: 0, duplicates: known });
         let tenant = services.catalog.view().get::<Tenants>(&table.tenant_id)?;
-        let Some((tenant, pack)) = tenant.zip(self.defining_pack(table)?) else { return Ok(()) };
+        let Some((tenant, pack)) = tenant.zip(self.base.defining_pack(table)?) else {
+            return Ok(());
+        };
         let sources = self.connectors_that_feed(table)?;
         let is_exposed = pack.pack.entities().iter().any(|entity| {
             entity.table() == table.name
@@ -220,7 +230,7 @@ impl AdminService {
         table: &Table,
         merged: &str,
     ) -> Result<KeyReport, Error> {
-        let (services, mut report) = (self.services(), KeyReport::default());
+        let (services, mut report) = (self.base.services(), KeyReport::default());
         let Some(hash) = &table.pack else { return Ok(report) };
         let pack = services.packs.pack(&services.catalog, hash);
         let pack = pack.map_err(|e| failure("verification", e))?;
@@ -274,7 +284,7 @@ impl AdminService {
                 "SELECT DISTINCT regexp_replace(_source_key, '#[0-9]+$', '') AS name {from} AND \
                  {by_position} AND {appended} LIMIT {MAX_FILES}"
             );
-            for batch in self.rows(tenant, &sql).await? {
+            for batch in self.base.rows(tenant, &sql).await? {
                 for row in 0..batch.num_rows() {
                     repair.files.insert(Columns(&batch).text("name", row)?);
                 }
@@ -305,7 +315,8 @@ impl AdminService {
             named = named.join(", "),
         );
         let mut has_keys = false;
-        for batch in self.rows(tenant, &sql).await?.iter().filter(|batch| batch.num_rows() > 0) {
+        for batch in self.base.rows(tenant, &sql).await?.iter().filter(|batch| batch.num_rows() > 0)
+        {
             has_keys = Columns(batch).number("found", 0)? > 0;
             report.duplicates = Columns(batch).number("duplicates", 0)? as u64;
             report.example = format!("key ({})", Columns(batch).text("example", 0)?);
@@ -319,9 +330,10 @@ impl AdminService {
         &self,
         request: Request<pb::RepairTableRequest>,
     ) -> Result<ReceiverStream<StreamItem<pb::RepairTableResponse>>, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         authorize(&caller.principal, Action::ManagePacks, caller.tenant.id)?;
-        let table = self.table(caller.tenant.id, &request.get_ref().table)?;
+        let table = self.base.table(caller.tenant.id, &request.get_ref().table)?;
         if table.buckets == 0 {
             return Err(Error::new(
                 ErrorCode::InvalidArgument,
@@ -329,9 +341,9 @@ impl AdminService {
             ));
         }
         let merged = request.into_inner().merge_scope;
-        let ((sender, result), service) = (mpsc::channel(1), self.clone());
-        self.services().work.spawn(async move {
-            let outcome = Box::pin(service.repair_keys(&caller, &table, &merged)).await;
+        let ((sender, result), handler) = (mpsc::channel(1), self.clone());
+        self.base.services().work.spawn(async move {
+            let outcome = Box::pin(handler.repair_keys(&caller, &table, &merged)).await;
             // The caller may have disconnected.
             let _ = sender.send(outcome.map_err(Into::into)).await;
         });
@@ -344,7 +356,7 @@ impl AdminService {
         table: &Table,
         merged: &str,
     ) -> Result<pb::RepairTableResponse, Error> {
-        let (services, by, name) = (self.services(), &caller.principal.email, &table.name);
+        let (services, by, name) = (self.base.services(), &caller.principal.email, &table.name);
         // The transaction waits for the repair of the files.
         lakewright_actors::repair::reopen(services, by, table, false).await?;
         lakewright_actors::repair::examine(services, table.id).await?;
@@ -365,7 +377,7 @@ impl AdminService {
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         };
         let files = self.with_repair(&table, repair)?;
-        let pack = self.store_pack(caller, files.clone(), Some(name), true).await?;
+        let pack = self.packs.store_pack(caller, files.clone(), Some(name), true).await?;
         // An old delete of one spelling could otherwise remove the row of another.
         let effect = preview(services, &table, &Arc::new(pack.pack.clone())).await?;
         let rows = effect.inserted + effect.updated + effect.unchanged;
@@ -378,7 +390,7 @@ impl AdminService {
             );
             return Err(Error::new(ErrorCode::Conflict, message));
         }
-        self.store_pack(caller, files, Some(name), false).await?;
+        self.packs.store_pack(caller, files, Some(name), false).await?;
         tx.alter(pack.pack.hash(), Vec::new()).await?;
         Ok(pb::RepairTableResponse { repaired: true, merged_rows: report.duplicates })
     }
@@ -389,7 +401,7 @@ impl AdminService {
         table: &Table,
         repair: KeyRepair,
     ) -> Result<Vec<(String, Vec<u8>)>, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let pack = view.get::<Packs>(&table.pack.clone().unwrap_or_default())?;
         let pack = pack.ok_or_else(|| not_found(format_args!("the pack of {}", table.name)))?;
         let mut files: Vec<_> = pack.files.into_iter().map(|f| (f.path, f.content)).collect();

@@ -12,19 +12,20 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Request;
 
+use super::verify::VerifyHandler;
 use crate::access::not_found;
 use crate::follow::StreamItem;
-use crate::service::AdminService;
 
-impl AdminService {
+impl VerifyHandler {
     pub(crate) async fn verify_connector(
         &self,
         request: Request<pb::VerifyConnectorRequest>,
     ) -> Result<ReceiverStream<StreamItem<pb::SourceComparison>>, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
         let (r, tenant, services) =
-            (request.into_inner(), caller.tenant.id, Arc::clone(self.services()));
-        let record = self.connector(tenant, &r.connector)?;
+            (request.into_inner(), caller.tenant.id, Arc::clone(self.base.services()));
+        let record = self.base.connector(tenant, &r.connector)?;
         let (source, name) = (build_source(&services, &record)?, &record.name);
         if !source.can_recopy() {
             let why = format!(
@@ -52,7 +53,7 @@ impl AdminService {
                 if r.stream.is_empty() { String::new() } else { format!(" {:?}", r.stream) };
             return Err(not_found(format_args!("a mapped stream{named} of connector {name:?}")));
         }
-        let turn = self.acquire_verify_permit(tenant).await?;
+        let turn = self.verifications.acquire_verify_permit(tenant).await?;
         let (sender, results) = mpsc::channel(4);
         let (principal, repairs) = (caller.principal.email.clone(), !r.check_only);
         let work = async move {
@@ -83,7 +84,7 @@ impl AdminService {
             // The caller may start another verification as soon as the stream ends.
             drop(turn);
         };
-        let workers = &self.services().work;
+        let workers = &self.base.services().work;
         workers.spawn(workers.clone().of_tenant(tenant, work));
         Ok(ReceiverStream::new(results))
     }

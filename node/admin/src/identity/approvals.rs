@@ -23,8 +23,7 @@ use tonic::Request;
 
 use super::lifetimes::allowance;
 use super::sign_in::Proof;
-use super::unauthenticated;
-use crate::service::AdminService;
+use super::{IdentityHandler, unauthenticated};
 
 pub(super) const FLOW_LIFETIME_US: i64 = 15 * 60 * 1_000_000;
 /// Omits the characters that look alike.
@@ -49,15 +48,15 @@ pub(super) fn stale() -> Error {
     unauthenticated("this sign-in has expired or was started elsewhere; start again")
 }
 
-impl AdminService {
+impl IdentityHandler {
     pub(super) fn seal_flow(&self, flow: &impl Serialize) -> Result<String, Error> {
         let text = serde_json::json!(flow).to_string();
-        Ok(URL_SAFE_NO_PAD.encode(self.seal_for(Purpose::SignIn, &text)?))
+        Ok(URL_SAFE_NO_PAD.encode(self.base.seal_for(Purpose::SignIn, &text)?))
     }
 
     pub(super) fn open_flow<T: DeserializeOwned>(&self, text: &str) -> Result<T, Error> {
         let sealed = URL_SAFE_NO_PAD.decode(text).map_err(|_| stale())?;
-        let opened = self.keys().open(Purpose::SignIn, &sealed).map_err(|_| stale())?;
+        let opened = self.base.keys().open(Purpose::SignIn, &sealed).map_err(|_| stale())?;
         serde_json::from_slice(opened.expose()).map_err(|_| stale())
     }
 
@@ -69,14 +68,14 @@ impl AdminService {
         let letter = |byte: u8| char::from(ALPHABET[usize::from(byte) % ALPHABET.len()]);
         let code =
             [(); 3].map(|()| String::from_iter(rand::random::<[u8; 4]>().map(letter))).join("-");
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let provider = tenant.map(|t| view.get::<IdentityProviders>(&t.id)).transpose()?.flatten();
         let method = if provider.is_some() { "sso" } else { "password" };
         let named = tenant.filter(|_| is_named);
         let selection = named.map(|tenant| format!("&tenant={}", tenant.slug)).unwrap_or_default();
         let console = pb::ConsoleApproval {
             base_url: provider.and_then(|own| own.options.console_url).unwrap_or_default(),
-            listener: self.facts().console_address.clone(),
+            listener: self.facts.console_address.clone(),
             path: format!("/approve?code={code}&login={method}{selection}"),
         };
         let expires_at = now_us() + FLOW_LIFETIME_US;
@@ -94,19 +93,19 @@ impl AdminService {
         &self,
         request: Request<pb::ApproveSignInRequest>,
     ) -> Result<pb::ApproveSignInResponse, Error> {
-        let by = self.caller(&request, "", Action::ManageOwnTokens)?.principal;
+        let by = self.base.caller(&request, "", Action::ManageOwnTokens)?.principal;
         let r = request.into_inner();
         let is_part = |part: &str| part.len() == 4 && part.bytes().all(|b| ALPHABET.contains(&b));
         if !r.code.split('-').map(is_part).eq([true; 3]) {
             return Err(invalid("this is not a code").advise(" from `{}`", [Step::SignIn]));
         }
-        let user = self.user(by.tenant_id, &by.user_id.to_string())?;
+        let user = self.base.user(by.tenant_id, &by.user_id.to_string())?;
         let ends = by.cap_expiry(Some(now_us() + FLOW_LIFETIME_US));
         let (token, _) = super::tokens::new_token(&user, "approved sign-in".to_owned(), ends);
         let parent = Some(Credential::Token((by.tenant_id, by.token_id)));
         let issue =
             super::tokens::issue(&token, hash(&r.code, r.ttl_seconds), TokenKind::Session, parent);
-        self.propose(&by, "", issue).await?;
+        self.base.propose(&by, "", issue).await?;
         Ok(pb::ApproveSignInResponse {})
     }
 
@@ -121,7 +120,7 @@ impl AdminService {
         if pending.expires_at <= now_us() {
             return Err(stale());
         }
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let Some(approval) = view.get::<Tokens>(&hash(&pending.code, ttl_seconds))? else {
             return Ok(None);
         };

@@ -13,8 +13,8 @@ use lakewright_server::auth::{Action, Principal};
 use lakewright_storage::clock::now_us;
 use tonic::Request;
 
+use super::IdentityHandler;
 use crate::access::{Caller, not_found};
-use crate::service::AdminService;
 
 const MAX_LIMIT_SECONDS: u64 = 36_500 * 86_400;
 
@@ -95,11 +95,11 @@ fn exceeding(view: &View<'_>, tenant: TenantId, end: Option<i64>) -> Result<Vec<
     Ok(found)
 }
 
-impl AdminService {
+impl IdentityHandler {
     /// Fails if the caller can sign in only through the identity provider.
     pub(crate) fn require_own_credential(&self, by: &Principal) -> Result<(), Error> {
-        let user = self.user(by.tenant_id, &by.user_id.to_string())?;
-        let view = self.services().catalog.view();
+        let user = self.base.user(by.tenant_id, &by.user_id.to_string())?;
+        let view = self.base.services().catalog.view();
         let (_, kind) = origin(&view, (by.tenant_id, by.token_id))?;
         match kind != TokenKind::Session || view.get::<Passwords>(&Password::key(&user))?.is_some()
         {
@@ -115,7 +115,7 @@ impl AdminService {
         caller: &Caller,
         r: &pb::CreateTokenRequest,
     ) -> Result<Option<i64>, Error> {
-        let (view, by) = (self.services().catalog.view(), &caller.principal);
+        let (view, by) = (self.base.services().catalog.view(), &caller.principal);
         let limit = view.get::<TokenLimits>(&by.tenant_id)?;
         let limit = limit.filter(|_| !caller.can(Action::ManageTokens));
         let latest = limit.and_then(|seconds| requested_expiry(seconds, now_us()));
@@ -143,8 +143,8 @@ impl AdminService {
         &self,
         request: Request<pb::GetTokenLimitRequest>,
     ) -> Result<pb::TokenLimit, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
-        let (view, tenant) = (self.services().catalog.view(), caller.tenant.id);
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let (view, tenant) = (self.base.services().catalog.view(), caller.tenant.id);
         let found = match sign_in_limit(&view, tenant)?.filter(|_| caller.can(Action::ManageTokens))
         {
             Some(seconds) => exceeding(&view, tenant, requested_expiry(seconds, now_us()))?,
@@ -157,19 +157,19 @@ impl AdminService {
         &self,
         request: Request<pb::SetTokenLimitRequest>,
     ) -> Result<pb::TokenLimit, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTokens)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageTokens)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         let expected = Resource::TokenLimit(tenant).at(&r.etag);
-        let by = self.requester(&caller, &r.request_id, &r)?.expecting(expected);
+        let by = self.base.requester(&caller, &r.request_id, &r)?.expecting(expected);
         check_limit(r.seconds)?;
         let end = requested_expiry(r.seconds, now_us());
-        let mut found = exceeding(&self.services().catalog.view(), tenant, end)?;
+        let mut found = exceeding(&self.base.services().catalog.view(), tenant, end)?;
         found.iter_mut().for_each(|token| token.expires_at = end);
         let shortened = found.iter().filter_map(|token| Some((token.id, end?))).collect();
         let seconds = (r.seconds > 0).then_some(r.seconds);
         let limit = IdentityCommand::LimitTokens { tenant, seconds, shortened };
-        self.make(&by, Command::Identity(limit)).await?;
-        self.describe_limit(&self.services().catalog.view(), &caller, &found)
+        self.base.make(&by, Command::Identity(limit)).await?;
+        self.describe_limit(&self.base.services().catalog.view(), &caller, &found)
     }
 
     fn describe_limit(

@@ -1,5 +1,6 @@
 //! Tokens and the ways to obtain one: other tokens, passwords and single sign-on.
 
+pub(crate) mod accounts;
 mod approvals;
 pub(crate) mod lifetimes;
 mod passwords;
@@ -9,8 +10,24 @@ mod sign_in;
 mod single_sign_on;
 mod tokens;
 
+use std::sync::Arc;
+
 use lakewright_proto::{Error, ErrorCode};
+
+use crate::base::Base;
+use crate::logins::Logins;
+use crate::new_tokens::NewTokens;
+use crate::node_info::NodeInfo;
 
 fn unauthenticated(message: impl Into<String>) -> Error {
     Error::new(ErrorCode::Unauthenticated, message)
+}
+
+/// Handles signing in, and the calls on tokens, passwords and identity providers.
+#[derive(Clone)]
+pub struct IdentityHandler {
+    pub(crate) base: Arc<Base>,
+    pub(crate) facts: Arc<NodeInfo>,
+    pub(crate) logins: Arc<Logins>,
+    pub(crate) new_tokens: Arc<NewTokens>,
 }

@@ -20,24 +20,23 @@ use tonic::Request;
 
 use super::lifetimes::requested_expiry;
 use super::sign_in::Proof;
-use super::unauthenticated;
+use super::{IdentityHandler, unauthenticated};
 use crate::logins::failures::{Counter, client};
 use crate::logins::permit;
-use crate::service::AdminService;
 
 const INVITATION_PREFIX: &str = "lwi_";
 const INVITATION_SECONDS: u64 = 7 * 86_400;
 
-impl AdminService {
+impl IdentityHandler {
     pub(crate) async fn invite_user(
         &self,
         request: Request<pb::InviteUserRequest>,
     ) -> Result<pb::CreateTokenResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
         let (r, tenant, principal) = (request.into_inner(), caller.tenant.id, caller.principal);
         self.require_lasting_access(&principal, "create an invitation")?;
         self.check_passwords_allowed(tenant)?;
-        let user = self.user(tenant, &r.user)?;
+        let user = self.base.user(tenant, &r.user)?;
         let by = Some(Credential::Token((principal.tenant_id, principal.token_id)));
         if r.reset {
             if user.id == principal.user_id {
@@ -46,14 +45,14 @@ impl AdminService {
                 ));
             }
             let remove = IdentityCommand::SetPassword { tenant, user: user.id, password: None, by };
-            self.propose(&principal, "", Command::Identity(remove)).await?;
+            self.base.propose(&principal, "", Command::Identity(remove)).await?;
         }
         let ends = requested_expiry(INVITATION_SECONDS, now_us());
         let (token, _) = super::tokens::new_token(&user, "invitation".to_owned(), ends);
         let secret = format!("{INVITATION_PREFIX}{}", hex::encode(rand::random::<[u8; 32]>()));
         let issue =
             super::tokens::issue(&token, Sha256::digest(&secret).into(), TokenKind::Invitation, by);
-        self.propose(&principal, "", issue).await?;
+        self.base.propose(&principal, "", issue).await?;
         Ok(pb::CreateTokenResponse { token: Some(self.describe_token(&token)?), secret })
     }
 
@@ -66,10 +65,10 @@ impl AdminService {
             unauthenticated("this invitation was already used or has expired; ask for a new one")
         };
         let hash: [u8; 32] = Sha256::digest(&given.code).into();
-        let token = self.services().catalog.view().get::<Tokens>(&hash)?;
+        let token = self.base.services().catalog.view().get::<Tokens>(&hash)?;
         let token =
             token.filter(|_| given.code.starts_with(INVITATION_PREFIX)).ok_or_else(ended)?;
-        let user = self.user(token.tenant_id, &token.user_id.to_string())?;
+        let user = self.base.user(token.tenant_id, &token.user_id.to_string())?;
         (actor.tenant, actor.user) = (user.tenant_id, user.email.clone());
         if token.revoked_at.is_some() || token.expires_at.is_some_and(|at| at <= now_us()) {
             return Err(ended());
@@ -87,7 +86,7 @@ impl AdminService {
     ) -> Result<Proof, Error> {
         let email = given.email.trim().to_lowercase();
         let found = self.find_password(tenant, given.email.trim(), actor)?;
-        let (logins, from) = (Arc::clone(self.logins()), client(actor.client.address));
+        let (logins, from) = (Arc::clone(&self.logins), client(actor.client.address));
         logins.failures.check(&counters(&email, from), Instant::now())?;
         let text = given.password.clone();
         // Checking again while holding the only permit makes the limit exact for parallel attempts.
@@ -124,7 +123,7 @@ impl AdminService {
         };
         let mut actor = by.actor(client);
         let proof = self.prove_password(&by.tenant_slug, &given, &mut actor).await;
-        self.engine().activity().login(&actor, "password", proof.as_ref().err());
+        self.base.engine().activity().login(&actor, "password", proof.as_ref().err());
         match proof {
             Ok(proof) if proof.user.id == by.user_id => Ok(()),
             Err(e) if e.code != ErrorCode::Unauthenticated => Err(e),
@@ -141,7 +140,7 @@ impl AdminService {
         email: &str,
         actor: &mut Actor,
     ) -> Result<Option<(User, Password)>, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let tenant = view.tenant_by_slug(slug)?.map(|tenant| tenant.id);
         actor.tenant = tenant.unwrap_or(actor.tenant);
         let candidates = match email.is_ascii() {
@@ -174,13 +173,13 @@ impl AdminService {
             password: Some(new),
             by: Some(by),
         };
-        self.services().catalog.propose(&user.email, Command::Identity(set)).await?;
+        self.base.services().catalog.propose(&user.email, Command::Identity(set)).await?;
         Ok(Proof { user, by: Some(proof), ends: None, link: None })
     }
 
     /// A password would bypass the provider's second factor and its removal of leavers.
     fn check_passwords_allowed(&self, tenant: TenantId) -> Result<(), Error> {
-        match self.services().catalog.view().get::<IdentityProviders>(&tenant)? {
+        match self.base.services().catalog.view().get::<IdentityProviders>(&tenant)? {
             Some(_) => Err(invalid("this tenant uses single sign-on instead of passwords")),
             None => Ok(()),
         }
@@ -190,7 +189,7 @@ impl AdminService {
         &self,
         work: impl FnOnce() -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
-        let permit = permit(Arc::clone(&self.logins().hashing)).await?;
+        let permit = permit(Arc::clone(&self.logins.hashing)).await?;
         let task = tokio::task::spawn_blocking(move || {
             let _permit = permit;
             work()

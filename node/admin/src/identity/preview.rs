@@ -9,27 +9,27 @@ use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
 use tonic::Request;
 
+use super::IdentityHandler;
 use super::lifetimes::requested_expiry;
-use crate::service::AdminService;
 
 const PREVIEW_SECONDS: u64 = 3_600;
 
-impl AdminService {
+impl IdentityHandler {
     pub(crate) async fn start_preview(
         &self,
         request: Request<pb::StartPreviewRequest>,
     ) -> Result<pb::CreateTokenResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTokens)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageTokens)?;
         let (by, tenant) = (&caller.principal, caller.tenant.id);
-        let user = self.user(tenant, &request.get_ref().user)?;
+        let user = self.base.user(tenant, &request.get_ref().user)?;
         self.active_tenant_of(&user).map_err(|e| lakewright_proto::invalid(e.message))?;
         // Past previews would fill the tenant's quota of tokens.
-        let earlier = tokens::of_user(&self.services().catalog.view(), tenant, user.id)?;
+        let earlier = tokens::of_user(&self.base.services().catalog.view(), tenant, user.id)?;
         for (token, kind) in earlier {
             let has_ended = token.revoked_at.is_some() || token.expires_at < Some(now_us());
             if has_ended && matches!(kind, TokenKind::Preview(_)) {
                 let delete = Command::Delete { tenant, what: Deletion::Token(token.id) };
-                if let Err(error) = self.propose(by, "", delete).await {
+                if let Err(error) = self.base.propose(by, "", delete).await {
                     tracing::debug!(%error, "cannot delete the token of a past preview");
                 }
             }
@@ -43,7 +43,7 @@ impl AdminService {
             kind: TokenKind::Preview(origin),
             by: Some(Credential::Token(origin)),
         };
-        self.propose(by, "", Command::Identity(issue)).await?;
+        self.base.propose(by, "", Command::Identity(issue)).await?;
         let (token, secret) = (Some(self.describe_token(&token)?), secret.expose().to_owned());
         Ok(pb::CreateTokenResponse { token, secret })
     }

@@ -13,22 +13,22 @@ use lakewright_server::auth::{Action, SESSION_LIFETIME};
 use prost::Message as _;
 use tonic::Request;
 
+use super::IdentityHandler;
+use super::accounts::roles;
 use crate::convert;
-use crate::service::AdminService;
-use crate::tenancy::users::roles;
 
 const MAX_SETTINGS_BYTES: usize = 16 << 10;
 
-impl AdminService {
+impl IdentityHandler {
     pub(crate) async fn set_identity_provider(
         &self,
         request: Request<pb::SetIdentityProviderRequest>,
     ) -> Result<pb::IdentityProvider, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
         self.require_lasting_access(&caller.principal, "set an identity provider")?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         let expected = Resource::Provider(tenant).at(&r.etag);
-        let by = self.requester(&caller, &r.request_id, &r)?.expecting(expected);
+        let by = self.base.requester(&caller, &r.request_id, &r)?.expecting(expected);
         if r.encoded_len() > MAX_SETTINGS_BYTES {
             return Err(invalid("the provider's settings exceed 16 KiB"));
         }
@@ -45,12 +45,14 @@ impl AdminService {
                 .and_then(|old| old.secret),
         };
         let (_, id, field) = IdentityProvider::secret_key(tenant);
-        let sealed = secret.as_ref().map(|s| self.seal(tenant, id, &field, 1, s)).transpose()?;
-        let client = Registration { provider, secret, reach: self.services().reach_of(tenant)? };
-        self.logins().oidc.check(&client).await?;
+        let sealed =
+            secret.as_ref().map(|s| self.base.seal(tenant, id, &field, 1, s)).transpose()?;
+        let client =
+            Registration { provider, secret, reach: self.base.services().reach_of(tenant)? };
+        self.logins.oidc.check(&client).await?;
         let shown = describe(client.provider.clone());
         let set = IdentityCommand::SetProvider(tenant, Box::new(client.provider), sealed);
-        self.make(&by, Command::Identity(set)).await?;
+        self.base.make(&by, Command::Identity(set)).await?;
         Ok(shown)
     }
 
@@ -58,9 +60,9 @@ impl AdminService {
         &self,
         request: Request<pb::GetIdentityProviderRequest>,
     ) -> Result<pb::IdentityProvider, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadUsers)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadUsers)?;
         let provider =
-            self.services().catalog.view().get::<IdentityProviders>(&caller.tenant.id)?;
+            self.base.services().catalog.view().get::<IdentityProviders>(&caller.tenant.id)?;
         provider.map(describe).ok_or_else(no_provider)
     }
 
@@ -68,14 +70,14 @@ impl AdminService {
         &self,
         request: Request<pb::DeleteIdentityProviderRequest>,
     ) -> Result<pb::DeleteIdentityProviderResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
         let delete = Command::Identity(IdentityCommand::DeleteProvider(caller.tenant.id));
-        self.propose(&caller.principal, &request.get_ref().request_id, delete).await?;
+        self.base.propose(&caller.principal, &request.get_ref().request_id, delete).await?;
         Ok(pb::DeleteIdentityProviderResponse {})
     }
 
     pub(crate) fn registration(&self, tenant: TenantId) -> Result<Option<Registration>, Error> {
-        let (services, key) = (self.services(), IdentityProvider::secret_key(tenant));
+        let (services, key) = (self.base.services(), IdentityProvider::secret_key(tenant));
         let (provider, sealed) = {
             let view = services.catalog.view();
             (view.get::<IdentityProviders>(&tenant)?, view.get::<Secrets>(&key)?)

@@ -19,9 +19,8 @@ use lakewright_storage::clock::now_us;
 use tonic::{Request, Response, Status};
 
 use super::lifetimes::{earlier, requested_expiry};
-use super::unauthenticated;
+use super::{IdentityHandler, unauthenticated};
 use crate::logins::failures::{Counter, client};
-use crate::service::AdminService;
 
 /// Expired sessions that one sign-in deletes.
 const MAX_CLEANED: usize = 8;
@@ -37,7 +36,7 @@ pub(super) struct Proof {
 }
 
 #[async_impl]
-impl pb::login_server::Login for AdminService {
+impl pb::login_server::Login for IdentityHandler {
     async fn begin_single_sign_on(
         &self,
         request: Request<pb::BeginSingleSignOnRequest>,
@@ -53,7 +52,7 @@ impl pb::login_server::Login for AdminService {
         let protocol =
             request.extensions().get::<Client>().map_or("admin", |client| client.protocol);
         let mut actor = Actor {
-            tenant: self.services().cluster.system_tenant,
+            tenant: self.base.services().cluster.system_tenant,
             user: String::new(),
             client: Client { protocol, address, ..Client::default() },
         };
@@ -70,20 +69,20 @@ impl pb::login_server::Login for AdminService {
         };
         let result = Box::pin(self.exchange(&r, credentials, &mut actor)).await;
         if !result.as_ref().is_ok_and(|response| response.token.is_none()) {
-            self.engine().activity().login(&actor, method, result.as_ref().err());
+            self.base.engine().activity().login(&actor, method, result.as_ref().err());
         }
         // The other credentials cannot be guessed, so valid ones are accepted beyond the limit.
         let is_refused = result.as_ref().is_err_and(|e| e.code == ErrorCode::Unauthenticated);
         if is_refused && !matches!(credentials, Credentials::Password(_)) {
             let counters = [Counter::Other(client(address))];
-            self.logins().failures.check(&counters, Instant::now())?;
-            self.logins().failures.count(&counters, Instant::now());
+            self.logins.failures.check(&counters, Instant::now())?;
+            self.logins.failures.count(&counters, Instant::now());
         }
         Ok(Response::new(result?))
     }
 }
 
-impl AdminService {
+impl IdentityHandler {
     /// Fills in `actor` as far as the caller becomes known, so that a refusal can be attributed.
     async fn exchange(
         &self,
@@ -122,7 +121,7 @@ impl AdminService {
             Some(ttl) => (TokenKind::Api, ttl),
             None => (TokenKind::Session, SESSION_LIFETIME.as_secs()),
         };
-        let limit = self.services().catalog.view().get::<TokenLimits>(&tenant.id)?;
+        let limit = self.base.services().catalog.view().get::<TokenLimits>(&tenant.id)?;
         let limit = limit
             .filter(|_| kind == TokenKind::Api)
             .and_then(|seconds| requested_expiry(seconds, now_us()));
@@ -141,7 +140,7 @@ impl AdminService {
             tracing::debug!(error = %e, "cannot delete the tokens of past sessions");
         }
         let issue = super::tokens::issue(&token, secret.hash(), kind, by);
-        self.services().catalog.propose(&user.email, issue).await?;
+        self.base.services().catalog.propose(&user.email, issue).await?;
         actor.client.token.get_or_insert(token.id);
         Ok(pb::SignInResponse {
             token: Some(self.describe_token(&token)?),
@@ -154,14 +153,14 @@ impl AdminService {
 
     /// Returns a user's tenant, unless either is suspended.
     pub(super) fn active_tenant_of(&self, user: &User) -> Result<Tenant, Error> {
-        let tenant = self.services().catalog.view().get::<Tenants>(&user.tenant_id)?;
+        let tenant = self.base.services().catalog.view().get::<Tenants>(&user.tenant_id)?;
         let tenant = tenant.ok_or_else(|| unauthenticated("the tenant was deleted"))?;
         Authenticator::check_active(user, &tenant)?;
         Ok(tenant)
     }
 
     fn prove_token(&self, secret: &str, in_link: bool, actor: &mut Actor) -> Result<Proof, Error> {
-        let authenticator = &self.logins().authenticator;
+        let authenticator = &self.logins.authenticator;
         let record = authenticator.find(secret)?;
         (actor.tenant, actor.user) = (record.tenant.id, record.user.email.clone());
         actor.client.token = Some(record.token.id);
@@ -169,7 +168,7 @@ impl AdminService {
         let (key, ends) = ((record.tenant.id, record.token.id), record.token.expires_at);
         let link = Some(record.token).filter(|token| token.name == LINK_TOKEN_NAME);
         let parent = match link {
-            Some(_) => tokens::detail(&self.services().catalog.view(), key)?.parent,
+            Some(_) => tokens::detail(&self.base.services().catalog.view(), key)?.parent,
             None if in_link => return Err(invalid("an API token cannot be used in a link")),
             None => Some(key),
         };
@@ -178,13 +177,14 @@ impl AdminService {
 
     async fn delete_own_token(&self, user: &User, token: &Token) -> Result<(), Error> {
         let delete = Command::Delete { tenant: token.tenant_id, what: Deletion::Token(token.id) };
-        self.services().catalog.propose(&user.email, delete).await?;
+        self.base.services().catalog.propose(&user.email, delete).await?;
         Ok(())
     }
 
     /// Keeps past sessions from filling the tenant's quota of tokens.
     async fn delete_expired_sessions(&self, user: &User) -> Result<(), Error> {
-        let mut all = tokens::of_user(&self.services().catalog.view(), user.tenant_id, user.id)?;
+        let mut all =
+            tokens::of_user(&self.base.services().catalog.view(), user.tenant_id, user.id)?;
         all.retain(|(token, kind)| {
             // Tokens without a stored kind are recognized by their names.
             let is_named = [SESSION_TOKEN_NAME, LINK_TOKEN_NAME].contains(&token.name.as_str());

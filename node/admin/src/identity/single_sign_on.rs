@@ -20,14 +20,13 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use uuid::Uuid;
 
+use super::accounts::{local_part, new_user};
 use super::approvals::{FLOW_LIFETIME_US, stale};
 use super::lifetimes::requested_expiry;
 use super::providers::no_provider;
 use super::sign_in::Proof;
-use super::unauthenticated;
+use super::{IdentityHandler, unauthenticated};
 use crate::logins::permit;
-use crate::service::AdminService;
-use crate::tenancy::users::{local_part, new_user};
 
 const MAX_CALLS_PER_TENANT: usize = 8;
 /// The author of the resulting changes in the audit log.
@@ -42,7 +41,7 @@ struct Flow {
     grant: Grant,
 }
 
-impl AdminService {
+impl IdentityHandler {
     pub(super) async fn begin_flow(
         &self,
         r: pb::BeginSingleSignOnRequest,
@@ -60,7 +59,7 @@ impl AdminService {
         // With one URI for all tenants, one tenant's provider could obtain the codes of another's.
         let redirect = (!r.redirect_base.is_empty()).then(|| format!("{}/{slug}", r.redirect_base));
         let _permit = self.provider_permit(tenant).await?;
-        let started = self.logins().oidc.begin(&client, redirect).await?;
+        let started = self.logins.oidc.begin(&client, redirect).await?;
         let (issuer, expires_at) = (client.provider.issuer, now_us() + FLOW_LIFETIME_US);
         Ok(pb::BeginSingleSignOnResponse {
             flow: self.seal_flow(&Flow {
@@ -78,7 +77,7 @@ impl AdminService {
     }
 
     fn tenant_to_sign_in(&self, slug: &str) -> Result<Option<Tenant>, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         if !slug.is_empty() {
             return Ok(view.tenant_by_slug(slug)?);
         }
@@ -93,7 +92,7 @@ impl AdminService {
 
     async fn provider_permit(&self, tenant: TenantId) -> Result<OwnedSemaphorePermit, Error> {
         let new = || Arc::new(Semaphore::new(MAX_CALLS_PER_TENANT));
-        permit(self.logins().provider_calls.get_with(tenant, new)).await
+        permit(self.logins.provider_calls.get_with(tenant, new)).await
     }
 
     pub(super) async fn finish_flow(
@@ -116,7 +115,7 @@ impl AdminService {
             )));
         }
         let _permit = self.provider_permit(flow.tenant).await?;
-        let progress = self.logins().oidc.finish(&client, &flow.grant, &given.code).await?;
+        let progress = self.logins.oidc.finish(&client, &flow.grant, &given.code).await?;
         Ok((progress, client.provider))
     }
 
@@ -127,7 +126,7 @@ impl AdminService {
         provider: &IdentityProvider,
         actor: &mut Actor,
     ) -> Result<Proof, Error> {
-        let (catalog, tenant) = (&self.services().catalog, actor.tenant);
+        let (catalog, tenant) = (&self.base.services().catalog, actor.tenant);
         actor.user.clone_from(&person.email);
         let roles = mapped_roles(provider, &person);
         let mut detail = AccountDetail::default();
@@ -212,6 +211,7 @@ impl AdminService {
         }
         let set = IdentityCommand::SetAddress(user.tenant_id, user.id, email.to_owned());
         match self
+            .base
             .services()
             .catalog
             .propose(PRINCIPAL, Command::Identity(set))
@@ -232,7 +232,7 @@ impl AdminService {
         account: &ExternalAccount,
         email: &str,
     ) -> Result<Option<User>, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let links = view.scan::<ExternalAccounts>(&tenant)?;
         if let Some((key, _)) = links.iter().find(|(_, linked)| linked.matches(account)) {
             return Ok(view.get::<Users>(key)?);

@@ -14,10 +14,10 @@ use lakewright_server::auth::{Action, LINK_TOKEN_NAME, Principal, TokenSecret};
 use lakewright_storage::clock::now_us;
 use tonic::Request;
 
+use super::IdentityHandler;
 use super::lifetimes::{earlier, origin, requested_expiry};
 use crate::access::{not_found, token_owner_filter};
 use crate::pages::page;
-use crate::service::AdminService;
 
 /// Generates a token without storing it.
 pub(super) fn new_token(
@@ -62,14 +62,14 @@ fn is_active(token: &Token, now: i64) -> bool {
     token.revoked_at.is_none() && token.expires_at.is_none_or(|end| now < end)
 }
 
-impl AdminService {
+impl IdentityHandler {
     pub(crate) fn stored_token(&self, tenant: TenantId, id: TokenId) -> Result<Token, Error> {
-        tokens::by_id(&self.services().catalog.view(), (tenant, id))?
+        tokens::by_id(&self.base.services().catalog.view(), (tenant, id))?
             .ok_or_else(|| not_found("the token"))
     }
 
     pub(crate) fn describe_token(&self, token: &Token) -> Result<pb::Token, Error> {
-        self.describe_token_in(&self.services().catalog.view(), token)
+        self.describe_token_in(&self.base.services().catalog.view(), token)
     }
 
     pub(super) fn describe_with_users(
@@ -86,7 +86,7 @@ impl AdminService {
     }
 
     fn describe_token_in(&self, view: &View<'_>, t: &Token) -> Result<pb::Token, Error> {
-        let used_here = self.logins().authenticator.uses().pending((t.tenant_id, t.id));
+        let used_here = self.logins.authenticator.uses().pending((t.tenant_id, t.id));
         let detail = tokens::detail(view, (t.tenant_id, t.id))?;
         Ok(pb::Token {
             id: t.id.to_string(),
@@ -106,7 +106,7 @@ impl AdminService {
     /// Fails if the caller's access ends with an API token. A password or provider would let them
     /// sign in after that.
     pub(crate) fn require_lasting_access(&self, by: &Principal, action: &str) -> Result<(), Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let (opener, kind) = origin(&view, (by.tenant_id, by.token_id))?;
         // The password or provider that opened a session can open another.
         if kind == TokenKind::Session || opener.expires_at.is_none() {
@@ -125,14 +125,14 @@ impl AdminService {
     ) -> Result<pb::CreateTokenResponse, Error> {
         let own = request.get_ref().user.is_empty();
         let action = if own { Action::ManageOwnTokens } else { Action::ManageTokens };
-        let caller = self.caller(&request, &request.get_ref().tenant, action)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, action)?;
         let client = request.extensions().get::<Client>().copied().unwrap_or_default();
         let r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
         let user = if own {
-            self.user(caller.tenant.id, &caller.principal.email)?
+            self.base.user(caller.tenant.id, &caller.principal.email)?
         } else {
-            self.user(caller.tenant.id, &r.user)?
+            self.base.user(caller.tenant.id, &r.user)?
         };
         if !r.password.is_empty() {
             Box::pin(self.confirm_password(&caller.principal, &r.password, client)).await?;
@@ -141,18 +141,18 @@ impl AdminService {
         let expires_at = earlier(requested_expiry(r.ttl_seconds, now_us()), latest);
         let kind = if r.name == LINK_TOKEN_NAME { TokenKind::Session } else { TokenKind::Api };
         let (token, secret) = new_token(&user, r.name, expires_at);
-        if by.request.is_some() && self.services().catalog.previous_result(&by)?.is_none() {
+        if by.request.is_some() && self.base.services().catalog.previous_result(&by)?.is_none() {
             // Cache the secret first, because the caller may disconnect during the command.
-            self.new_tokens().keep(token.clone(), secret.clone(), Instant::now());
+            self.new_tokens.keep(token.clone(), secret.clone(), Instant::now());
         }
         let parent = Credential::Token((caller.principal.tenant_id, caller.principal.token_id));
         let create = issue(&token, secret.hash(), kind, Some(parent));
-        let created = self.make(&by, create).await?.id;
+        let created = self.base.make(&by, create).await?.id;
         let issued = match created == token.id.to_string() {
             true => Some((token, secret)),
             // A retry may use a different token and must not obtain one that outlives it.
             false => self
-                .new_tokens()
+                .new_tokens
                 .find(&created, Instant::now())
                 .filter(|(first, _)| earlier(first.expires_at, latest) == first.expires_at),
         };
@@ -177,13 +177,19 @@ impl AdminService {
         request: Request<pb::ListTokensRequest>,
     ) -> Result<pb::ListTokensResponse, Error> {
         let caller = self
+            .base
             .caller(&request, &request.get_ref().tenant, Action::ManageOwnTokens)
-            .or_else(|_| self.caller(&request, &request.get_ref().tenant, Action::ManageTokens))?;
+            .or_else(|_| {
+                self.base.caller(&request, &request.get_ref().tenant, Action::ManageTokens)
+            })?;
         let r = request.into_inner();
-        let requested =
-            if r.user.is_empty() { None } else { Some(self.user(caller.tenant.id, &r.user)?.id) };
+        let requested = if r.user.is_empty() {
+            None
+        } else {
+            Some(self.base.user(caller.tenant.id, &r.user)?.id)
+        };
         let only = token_owner_filter(&caller.principal, caller.tenant.id, requested)?;
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let mut all = Vec::new();
         let now = now_us();
         for (key, hash) in view.scan::<TokenIds>(&caller.tenant.id)? {
@@ -210,8 +216,11 @@ impl AdminService {
         request: Request<pb::RevokeTokenRequest>,
     ) -> Result<pb::Token, Error> {
         let caller = self
+            .base
             .caller(&request, &request.get_ref().tenant, Action::ManageOwnTokens)
-            .or_else(|_| self.caller(&request, &request.get_ref().tenant, Action::ManageTokens))?;
+            .or_else(|_| {
+                self.base.caller(&request, &request.get_ref().tenant, Action::ManageTokens)
+            })?;
         let r = request.into_inner();
         let token: TokenId = r.id.parse()?;
         let owner = self.stored_token(caller.tenant.id, token)?.user_id;
@@ -220,14 +229,14 @@ impl AdminService {
         let mut command = Command::RevokeToken { tenant, token };
         if r.cascade {
             // The caller may have lost the right to manage the tokens that it once created.
-            let view = self.services().catalog.view();
+            let view = self.base.services().catalog.view();
             for key in tokens::descendants(&view, (tenant, token), None)? {
                 let owner = tokens::by_id(&view, key)?.map(|child| child.user_id);
                 token_owner_filter(&caller.principal, key.0, owner)?;
             }
             command = Command::Identity(IdentityCommand::RevokeTree(tenant, token));
         }
-        self.propose(&caller.principal, &r.request_id, command).await?;
+        self.base.propose(&caller.principal, &r.request_id, command).await?;
         self.describe_token(&self.stored_token(tenant, token)?)
     }
 }

@@ -17,13 +17,12 @@ use serde_json::Value;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status, Streaming};
 
-use super::{SYSTEM, invalid};
+use super::{LoadHandler, SYSTEM, invalid};
 use crate::access::Caller;
 use crate::ingestion::alerts;
 use crate::retries::Retryable;
-use crate::service::AdminService;
 
-impl AdminService {
+impl LoadHandler {
     pub(crate) async fn load_files(
         &self,
         request: Request<Streaming<pb::LoadFilesRequest>>,
@@ -34,7 +33,7 @@ impl AdminService {
             return Err(invalid("the first message must have the options"));
         };
         let request = Request::from_parts(metadata, extensions, ());
-        let caller = self.caller(&request, &options.tenant, Action::ReadTenant)?;
+        let caller = self.base.caller(&request, &options.tenant, Action::ReadTenant)?;
         if caller.tenant.slug == SYSTEM {
             return Err(invalid("cannot load data into the system tenant; select another tenant")
                 .advise(" with --tenant, or create one with `{}`", [Step::CreateTenant]));
@@ -49,33 +48,33 @@ impl AdminService {
         let is_granted = refusal.is_some();
         if let Some(refusal) = refusal
             && (by.previewer.is_some()
-                || !self.may_load(by, tenant, Layer::Silver, &options.name)?)
+                || !self.base.may_load(by, tenant, Layer::Silver, &options.name)?)
         {
             return Err(refusal);
         }
-        let id = self.retryable(Some(&caller.principal), "load_files", &mut first)?;
-        let (loads, lake) = (Arc::clone(self.loads()), lake_of(self, caller, is_granted));
+        let id = self.retries.retryable(Some(&caller.principal), "load_files", &mut first)?;
+        let (loads, lake) = (Arc::clone(&self.loads), lake_of(self, caller, is_granted));
         let load = async move { Ok(ReceiverStream::new(loads.start(lake, first, rest))) };
-        self.once_streaming(id.map(Retryable::without_response), Box::pin(load)).await
+        self.retries.once_streaming(id.map(Retryable::without_response), Box::pin(load)).await
     }
 }
 
 /// Returns the caller's lake.
-pub(super) fn lake(admin: &AdminService, caller: Caller) -> Lake {
-    lake_of(admin, caller, false)
+pub(super) fn lake(handler: &LoadHandler, caller: Caller) -> Lake {
+    lake_of(handler, caller, false)
 }
 
-fn lake_of(admin: &AdminService, caller: Caller, is_granted: bool) -> Lake {
+fn lake_of(handler: &LoadHandler, caller: Caller, is_granted: bool) -> Lake {
     Lake {
-        services: Arc::clone(admin.services()),
+        services: Arc::clone(handler.base.services()),
         tenant: caller.tenant.id,
         principal: caller.principal.email.clone(),
-        host: Arc::new(CallerHost { admin: admin.clone(), caller, is_granted }),
+        host: Arc::new(CallerHost { handler: handler.clone(), caller, is_granted }),
     }
 }
 
 struct CallerHost {
-    admin: AdminService,
+    handler: LoadHandler,
     caller: Caller,
     /// Whether only the privilege `LOAD` permits the load.
     is_granted: bool,
@@ -87,7 +86,7 @@ impl CallerHost {
     }
 
     fn require_packs(&self) -> Result<(), Error> {
-        self.admin.denials().audit(
+        self.handler.base.denials().audit(
             &self.caller.principal,
             "load_pack",
             self.permit(Action::ManagePacks),
@@ -138,21 +137,21 @@ impl Host for CallerHost {
     }
 
     async fn query(&self, sql: &str) -> Result<Vec<Vec<String>>, Error> {
-        as_text(&self.admin.rows(&self.caller.tenant, sql).await?)
+        as_text(&self.handler.base.rows(&self.caller.tenant, sql).await?)
     }
 
     async fn query_loading(&self, table: &str, sql: &str) -> Result<Vec<Vec<String>>, Error> {
         let tenant = self.caller.tenant.id;
         let mut overrides = TableOverrides::new();
         {
-            let view = self.admin.services().catalog.view();
+            let view = self.handler.base.services().catalog.view();
             if let Some(record) = view.table_by_name(tenant, Layer::Silver, table)? {
                 overrides.insert(table.to_owned(), view.table_snapshot(&record, None)?);
             }
         }
         let request =
             SessionRequest { overrides: Some(Arc::new(overrides)), ..SessionRequest::default() };
-        as_text(&self.admin.engine().open(tenant, request)?.collect(sql).await?)
+        as_text(&self.handler.base.engine().open(tenant, request)?.collect(sql).await?)
     }
 
     async fn store_pack(
@@ -162,7 +161,7 @@ impl Host for CallerHost {
         dry_run: bool,
     ) -> Result<String, Error> {
         self.require_packs()?;
-        let stored = self.admin.store_pack(&self.caller, files, revises, dry_run).await?;
+        let stored = self.handler.packs.store_pack(&self.caller, files, revises, dry_run).await?;
         Ok(stored.pack.hash().to_owned())
     }
 
@@ -173,14 +172,14 @@ impl Host for CallerHost {
         columns: &[String],
     ) -> Result<Vec<String>, Error> {
         let pack = LoadedPack::new(parse(&files)?, files);
-        Ok(self.admin.column_users(table, &pack, columns).await?.by_name)
+        Ok(self.handler.packs.column_users(table, &pack, columns).await?.by_name)
     }
 
     async fn free_name(&self, table: &str) -> Result<Option<String>, Error> {
         if !self.may_edit_packs() {
             return Ok(None);
         }
-        self.admin.free_table_name(&self.caller, table, None).await
+        self.handler.packs.free_table_name(&self.caller, table, None).await
     }
 
     async fn pin_pack(&self, files: Files) -> Result<(), Error> {
@@ -189,19 +188,20 @@ impl Host for CallerHost {
             files.into_iter().map(|(path, content)| pb::PackFile { path, content }).collect();
         let pin_tenant = self.caller.tenant.slug.clone();
         let request = pb::LoadPackRequest { files, pin_tenant, ..Default::default() };
-        let done = self.admin.load_pack(self.request(request)).await?;
+        let done = self.handler.packs.load_pack(self.request(request)).await?;
         done.faults.first().map_or(Ok(()), |f| Err(invalid(format!("invalid pack: {}", f.message))))
     }
 
     async fn after_pin(&self, pack: &Pack) {
-        self.admin
+        self.handler
+            .packs
             .after_pin(self.caller.tenant.id, &LoadedPack::new(pack.clone(), Vec::new()))
             .await;
     }
 
     async fn connector(&self, name: &str, config: &Value) -> Result<Connector, Error> {
         let tenant = self.caller.tenant.slug.clone();
-        match self.admin.connector(self.caller.tenant.id, name) {
+        match self.handler.base.connector(self.caller.tenant.id, name) {
             // A file of an earlier release's load can have broken it.
             Ok(Connector { status: ConnectorStatus::Broken { .. }, .. }) => {
                 let request = pb::ClearBrokenRequest {
@@ -209,7 +209,7 @@ impl Host for CallerHost {
                     connector: name.to_owned(),
                     ..Default::default()
                 };
-                self.admin.clear_broken(self.connector_request(request)).await?;
+                self.handler.connectors.clear_broken(self.connector_request(request)).await?;
             }
             Err(e) if e.code == ErrorCode::NotFound => {
                 let request = pb::CreateConnectorRequest {
@@ -219,14 +219,14 @@ impl Host for CallerHost {
                     config_json: config.to_string(),
                     ..Default::default()
                 };
-                self.admin.create_connector(self.connector_request(request)).await?;
+                self.handler.connectors.create_connector(self.connector_request(request)).await?;
             }
             found => return found,
         }
-        self.admin.connector(self.caller.tenant.id, name)
+        self.handler.base.connector(self.caller.tenant.id, name)
     }
 
     fn alerts(&self, run: &Run) -> Result<Vec<pb::Alert>, Error> {
-        Ok(alerts::of_run(&self.admin.services().catalog, run, usize::MAX)?.0)
+        Ok(alerts::of_run(&self.handler.base.services().catalog, run, usize::MAX)?.0)
     }
 }

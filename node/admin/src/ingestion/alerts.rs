@@ -1,6 +1,9 @@
 //! Lists alerts by tenant or run, and dismisses them.
 
+mod resolved;
+
 use std::collections::{BTreeSet, HashSet};
+use std::sync::Arc;
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
@@ -11,11 +14,13 @@ use lakewright_proto::{ConnectorId, Error, RunId, TenantId, invalid};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
-use super::resolved::LASTING;
+use self::resolved::LASTING;
 use crate::access::Caller;
+use crate::base::Base;
 use crate::convert;
+use crate::data::marts::MartHandler;
+use crate::data::packs::rates::RateHandler;
 use crate::pages::{limit, newest_first, page, position, token_at};
-use crate::service::AdminService;
 
 /// Maximum alerts in a run's final progress message.
 pub(super) const MAX_RUN_ALERTS: usize = 100;
@@ -62,12 +67,20 @@ impl AlertFilter {
     }
 }
 
-impl AdminService {
+/// Handles the calls on alerts.
+#[derive(Clone)]
+pub struct AlertHandler {
+    pub(crate) base: Arc<Base>,
+    pub(crate) marts: Arc<MartHandler>,
+    pub(crate) rates: Arc<RateHandler>,
+}
+
+impl AlertHandler {
     /// Returns the unresolved alerts other than conditions, newest first. Only lasting failures
     /// are older than `oldest`.
     pub(crate) fn unresolved(&self, tenant: TenantId, oldest: i64) -> Result<Vec<Alert>, Error> {
         let (mut all, mut open) = (Vec::<Alert>::new(), Vec::new());
-        self.services().catalog.each::<Alerts>(&tenant, |_, alert| all.push(alert))?;
+        self.base.services().catalog.each::<Alerts>(&tenant, |_, alert| all.push(alert))?;
         let (mut seen, mut dismissed, mut listed) =
             (HashSet::new(), HashSet::new(), HashSet::new());
         for alert in all.into_iter().rev() {
@@ -96,13 +109,14 @@ impl AdminService {
         &self,
         request: Request<pb::DismissAlertsRequest>,
     ) -> Result<pb::DismissAlertsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         let connector: Option<ConnectorId> =
             if r.connector_id.is_empty() { None } else { Some(r.connector_id.parse()?) };
         let open = self.unresolved(tenant, i64::MIN)?;
         if connector.is_some() && OF_CONNECTORS.contains(&r.kind.as_str()) {
-            self.past_connector(tenant, &r.connector_id)?;
+            self.base.past_connector(tenant, &r.connector_id)?;
         } else if LASTING.contains(&r.kind.as_str())
             || !open.iter().any(|alert| alert.kind == r.kind && alert.connector == connector)
         {
@@ -111,7 +125,7 @@ impl AdminService {
         let message =
             format!("{} dismissed the open alerts of kind {}", caller.principal.email, r.kind);
         let alert = Alert::new(tenant, ALERTS_DISMISSED, group(&r.kind, connector), message);
-        self.propose(&caller.principal, "", Command::RaiseAlert(alert)).await?;
+        self.base.propose(&caller.principal, "", Command::RaiseAlert(alert)).await?;
         Ok(pb::DismissAlertsResponse {})
     }
 
@@ -119,8 +133,8 @@ impl AdminService {
         &self,
         request: Request<pb::ListOpenAlertsRequest>,
     ) -> Result<pb::ListAlertsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
-        let (tenant, catalog) = (caller.tenant.id, &self.services().catalog);
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
+        let (tenant, catalog) = (caller.tenant.id, &self.base.services().catalog);
         let oldest = match request.get_ref().include_older {
             true => i64::MIN,
             false => lakewright_storage::clock::now_us() - RECENT_FOR,
@@ -154,21 +168,21 @@ impl AdminService {
         &self,
         request: Request<pb::ListAlertsRequest>,
     ) -> Result<pb::ListAlertsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
         let r = request.into_inner();
         let wanted = AlertFilter {
             kind: (!r.kind.is_empty()).then_some(r.kind),
             connector: if r.connector.is_empty() {
                 None
             } else {
-                Some(self.past_connector(caller.tenant.id, &r.connector)?.id)
+                Some(self.base.past_connector(caller.tenant.id, &r.connector)?.id)
             },
             run: if r.run_id.is_empty() { None } else { Some(r.run_id.parse()?) },
         };
         let before = position::<Alerts, u64>(&r.page_token)?.unwrap_or(u64::MAX);
         let end = limit(r.page_size);
         let mut alerts = Vec::new();
-        let (catalog, tenant) = (&self.services().catalog, caller.tenant.id);
+        let (catalog, tenant) = (&self.base.services().catalog, caller.tenant.id);
         if wanted.kind.is_none() && wanted.connector.is_none() && wanted.run.is_none() {
             catalog.back::<Alerts>(&tenant, Some(&(tenant, before)), |(_, at), alert| {
                 alerts.push((at, alert));

@@ -6,17 +6,17 @@ use lakewright_actors::runs::source::{build_source, configuration};
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, SwapSecret};
 use lakewright_catalog::keyspace::{Connectors, Secrets};
-use lakewright_catalog::records::{Alert, Connector, ConnectorStatus};
+use lakewright_catalog::records::{Alert, Connector};
 use lakewright_catalog::{Read as _, Rejection};
 use lakewright_connector::{Connector as Source, SourceError};
-use lakewright_proto::{Advise as _, ConnectorId, Error, Step, TenantId};
+use lakewright_proto::{Advise as _, Error, Step};
 use lakewright_server::auth::Action;
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 use tonic::Request;
 
-use crate::access::not_found;
-use crate::service::AdminService;
+use super::ConnectorHandler;
+use crate::succession::{deleted_at, is_predecessor, location};
 
 /// Timeout and retry delay for releasing resources at the source.
 const RELEASE: Duration = Duration::from_secs(15);
@@ -67,21 +67,22 @@ async fn release(source: &dyn Source) -> Result<(), String> {
     }
 }
 
-impl AdminService {
+impl ConnectorHandler {
     pub(crate) async fn delete_connector(
         &self,
         request: Request<pb::DeleteConnectorRequest>,
     ) -> Result<pb::DeleteConnectorResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
         // Include deleted connectors so that a retry succeeds. The catalog rejects other repeats.
-        let record = self.past_connector(caller.tenant.id, &r.connector)?;
+        let record = self.base.past_connector(caller.tenant.id, &r.connector)?;
         let command = Command::DeleteConnector { tenant: record.tenant_id, connector: record.id };
         // Build the source first, because deletion removes its secrets.
-        let source = build_source(self.services(), &record);
+        let source = build_source(self.base.services(), &record);
         let is_paused = source.as_ref().is_err_and(|e| Rejection::PausedInCopy.caused(e));
         self.remember_credentials(&record).await?;
-        self.propose(&caller.principal, &r.request_id, command).await?;
+        self.base.propose(&caller.principal, &r.request_id, command).await?;
         let warning = match source.ok().filter(|_| deleted_at(&record).is_none()) {
             Some(source) => release(source.as_ref()).await.err().unwrap_or_default(),
             None if is_paused => "this lake is a copy, so resources at the source, such as \
@@ -94,15 +95,15 @@ impl AdminService {
 
     /// Stores an encrypted digest of credentials that are the only sign of their account.
     async fn remember_credentials(&self, record: &Connector) -> Result<(), Error> {
-        let (catalog, field) = (&self.services().catalog, Connector::CREDENTIALS_DIGEST);
-        let config = configuration(self.services(), record).ok();
+        let (catalog, field) = (&self.base.services().catalog, Connector::CREDENTIALS_DIGEST);
+        let config = configuration(self.base.services(), record).ok();
         let Some(digest) = config.and_then(|config| credentials_digests(&config).pop()) else {
             return Ok(());
         };
         if deleted_at(record).is_none() {
             let key = (record.tenant_id, record.id, field.to_owned());
             let old = catalog.view().get::<Secrets>(&key)?;
-            let new = Some(self.seal(record.tenant_id, record.id, field, 0, &digest)?);
+            let new = Some(self.base.seal(record.tenant_id, record.id, field, 0, &digest)?);
             catalog.propose("node", Command::SwapSecret(SwapSecret { key, old, new })).await?;
         }
         Ok(())
@@ -110,7 +111,7 @@ impl AdminService {
 
     /// Returns the deleted connectors with the same name and source, most recent first.
     fn predecessors(&self, new: &Connector) -> Result<Vec<Connector>, Error> {
-        let all = self.services().catalog.view().scan::<Connectors>(&new.tenant_id)?;
+        let all = self.base.services().catalog.view().scan::<Connectors>(&new.tenant_id)?;
         let mut all: Vec<Connector> = all.into_iter().map(|(_, old)| old).collect();
         all.retain(|old| is_predecessor(old, new));
         all.sort_by_key(|old| std::cmp::Reverse(deleted_at(old)));
@@ -133,8 +134,8 @@ impl AdminService {
         let own = credentials_digests(config);
         for old in &earlier {
             let key = (old.tenant_id, old.id, field.to_owned());
-            let sealed = self.services().catalog.view().get::<Secrets>(&key)?;
-            let digest = sealed.map(|s| self.services().secrets.open(key.0, key.1, field, &s));
+            let sealed = self.base.services().catalog.view().get::<Secrets>(&key)?;
+            let digest = sealed.map(|s| self.base.services().secrets.open(key.0, key.1, field, &s));
             let digest = digest.transpose()?;
             // Earlier releases stored no digest, and always passed the rows on.
             let is_unknown = digest.is_none() && !own.is_empty() && old.id == last.id;
@@ -156,26 +157,6 @@ impl AdminService {
         });
         Ok((new, alert))
     }
-
-    /// Finds a connector by name or ID, falling back to the most recently deleted match.
-    pub(crate) fn past_connector(&self, tenant: TenantId, name: &str) -> Result<Connector, Error> {
-        let view = self.services().catalog.view();
-        let found = match name.parse::<ConnectorId>() {
-            Ok(id) => view.get::<Connectors>(&(tenant, id)).map_err(Error::from)?,
-            Err(_) => match view.connector_by_name(tenant, name).map_err(Error::from)? {
-                Some(record) => Some(record),
-                None => {
-                    let all = view
-                        .scan::<Connectors>(&tenant)
-                        .map_err(Error::from)?
-                        .into_iter()
-                        .map(|(_, c)| c);
-                    all.filter(|c| c.name == name).max_by_key(deleted_at)
-                }
-            },
-        };
-        found.ok_or_else(|| not_found(format_args!("connector {name:?}")))
-    }
 }
 
 /// Returns a connector's new configuration, keeping its key scope unless another is given.
@@ -184,15 +165,6 @@ pub(crate) fn keep_scope(old: &Connector, config_json: String) -> String {
         Some(scope) => with_default_scope(config_json, scope),
         None => config_json,
     }
-}
-
-/// Returns whether `old` is a deleted connector with the name and source of `new`.
-pub(crate) fn is_predecessor(old: &Connector, new: &Connector) -> bool {
-    deleted_at(old).is_some()
-        && old.name == new.name
-        && old.kind == new.kind
-        && (old.reads_uploads() && new.reads_uploads()
-            || is_same_source(&old.config_json, &new.config_json))
 }
 
 /// Hashes a tap's settings, except for those that cannot select an account. If they name the account,
@@ -238,32 +210,6 @@ fn aws_account(connector: &Connector) -> Option<String> {
         .map(|id| account_in_key(id).unwrap_or_else(|| id.to_owned()))
 }
 
-/// Returns whether two configurations have the same address and no conflicting location.
-pub(crate) fn is_same_source(old: &str, new: &str) -> bool {
-    let [old, new] = [old, new].map(|json| serde_json::from_str::<Value>(json).unwrap_or_default());
-    let (was, is) = (location(&old), location(&new));
-    address(&old) == address(&new)
-        && was.into_iter().zip(is).all(|(was, is)| was.is_none() || is.is_none() || was == is)
-}
-
-/// Returns the AWS account, region and endpoints. Omitted ones are unknown.
-fn location(config: &Value) -> [Option<&str>; 4] {
-    let [role, region, storage, service] =
-        ["role_arn", "region", "endpoint", "endpoint_url"].map(|setting| config[setting].as_str());
-    [role.and_then(|arn| arn.split(':').nth(4)), region, storage, service]
-}
-
-/// Returns the settings that identify a connector's source, without a URL's user and options.
-fn address(config: &Value) -> [String; 4] {
-    ["url", "queue_url", "kinesis_stream", "tap"].map(|setting| {
-        let text = config[setting].as_str().unwrap_or_default().trim_end_matches('/');
-        let url = reqwest::Url::from_file_path(text).or_else(|()| reqwest::Url::parse(text));
-        let Ok(url) = url else { return text.to_owned() };
-        let default_port = url.scheme().starts_with("postgres").then_some(5432);
-        format!("{:?}", (url.host_str(), url.port().or(default_port), url.path()))
-    })
-}
-
 fn with_default_scope(config_json: String, scope: String) -> String {
     let Ok(Value::Object(mut config)) = serde_json::from_str(&config_json) else {
         return config_json;
@@ -272,19 +218,11 @@ fn with_default_scope(config_json: String, scope: String) -> String {
     Value::Object(config).to_string()
 }
 
-/// Returns the deletion time of a deleted connector.
-pub(crate) fn deleted_at(connector: &Connector) -> Option<i64> {
-    match connector.status {
-        ConnectorStatus::Deleted { at } => Some(at),
-        _ => None,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     //! Tests of source identity.
 
-    use super::{account_in_key, is_same_source};
+    use super::account_in_key;
 
     #[test]
     fn only_current_access_key_ids_contain_an_account() {
@@ -292,20 +230,5 @@ mod tests {
         assert_eq!(account("SP2TPHJSQEXAMPLE").as_deref(), Some("171436882533"));
         assert_eq!(account("SP2TPHJSAEXAMPLE").as_deref(), Some("171436882532"));
         assert_eq!(account("IOSFODNN7EXAMPLE"), None);
-    }
-
-    #[test]
-    fn sources_differ_by_location_but_not_by_spelling() {
-        for (setting, old, new, is_same) in [
-            ("url", "/data/in/", "file:///data/in", true),
-            ("url", "postgres://a@db/shop", "postgresql://b@db:5432/shop?sslmode=require", true),
-            ("url", "postgres://db/shop", "postgres://db:5433/shop", false),
-            ("role_arn", "arn:aws:iam::1:role/a", "arn:aws:iam::1:role/b", true),
-            ("role_arn", "arn:aws:iam::1:role/a", "arn:aws:iam::2:role/a", false),
-            ("region", "eu-west-1", "us-east-1", false),
-        ] {
-            let [old, new] = [old, new].map(|value| format!("{{{setting:?}: {value:?}}}"));
-            assert_eq!(is_same_source(&old, &new), is_same, "{old} and {new}");
-        }
     }
 }

@@ -15,13 +15,13 @@ use lakewright_proto::{ConnectorId, Error, Feature, Message, SourceKind, TenantI
 use lakewright_sources::files::FilesConfig;
 use serde_json::Value;
 
+use super::ConnectorHandler;
 use super::connector_delete::keep_scope;
 use super::connector_secrets::{REFRESH_TOKEN, StoredSecrets};
-use crate::service::AdminService;
 
 /// A connector with valid settings, before it is saved.
 pub(super) struct Draft<'a> {
-    admin: &'a AdminService,
+    handler: &'a ConnectorHandler,
     /// The record. After a change, it still has the stored version.
     pub connector: Connector,
     /// All of its secrets, including the kept ones.
@@ -41,23 +41,23 @@ enum Origin {
 impl<'a> Draft<'a> {
     /// Drafts a new connector.
     pub async fn create(
-        admin: &'a AdminService,
+        handler: &'a ConnectorHandler,
         tenant: TenantId,
         name: &str,
         kind: &str,
         mut config: Value,
     ) -> Result<Self, Error> {
-        let kind = admin.kind(kind)?;
+        let kind = handler.kind(kind)?;
         if kind.name() == SourceKind::DataSubscriptions.name() {
             // A node of the previous release could be assigned its shards.
-            admin.services().catalog.require(Feature::Version2)?;
+            handler.base.services().catalog.require(Feature::Version2)?;
         }
         let id = ConnectorId::generate();
         // The catalog refuses a duplicate name, so do not spend a single-use token on it.
-        let is_name_free = admin.connector(tenant, name).is_err();
-        admin.default_row_keys(tenant, kind.name(), &mut config)?;
+        let is_name_free = handler.base.connector(tenant, name).is_err();
+        handler.default_row_keys(tenant, kind.name(), &mut config)?;
         let (config_json, secrets) =
-            admin.prepare_config(kind, tenant, id, 1, config.clone(), is_name_free).await?;
+            handler.prepare_config(kind, tenant, id, 1, config.clone(), is_name_free).await?;
         let connector = Connector {
             id,
             tenant_id: tenant,
@@ -68,22 +68,22 @@ impl<'a> Draft<'a> {
             created_at: 0,
             version: 1,
         };
-        let (connector, warning) = admin.inherit_scope(connector, &config)?;
+        let (connector, warning) = handler.inherit_scope(connector, &config)?;
         let origin = Origin::New(warning.map(Box::new));
-        Ok(Self { admin, connector, secrets, rotated: Some(Arc::default()), origin })
+        Ok(Self { handler, connector, secrets, rotated: Some(Arc::default()), origin })
     }
 
     /// Drafts other settings for a stored connector. Omitted secrets are kept unless `drops_secrets`.
     pub async fn change(
-        admin: &'a AdminService,
+        handler: &'a ConnectorHandler,
         mut connector: Connector,
         mut config: Value,
         drops_secrets: bool,
     ) -> Result<Self, Error> {
-        let kind = admin.kind(&connector.kind)?;
+        let kind = handler.kind(&connector.kind)?;
         let Connector { tenant_id, id, version, .. } = connector;
-        admin.default_row_keys(tenant_id, kind.name(), &mut config)?;
-        let stored = admin.keep_secrets(&**kind, &connector, &mut config, drops_secrets)?;
+        handler.default_row_keys(tenant_id, kind.name(), &mut config)?;
+        let stored = handler.keep_secrets(&**kind, &connector, &mut config, drops_secrets)?;
         if let Ok(Value::Object(earlier)) = serde_json::from_str(&connector.config_json)
             && let Some(settings) = config.as_object_mut()
         {
@@ -91,13 +91,13 @@ impl<'a> Draft<'a> {
         }
         let logs_in = !stored.is_verified;
         let (config_json, secrets) =
-            admin.prepare_config(kind, tenant_id, id, version + 1, config, logs_in).await?;
+            handler.prepare_config(kind, tenant_id, id, version + 1, config, logs_in).await?;
         connector.config_json = keep_scope(&connector, config_json);
         // Running streams need a kept single-use token, so its successor is stored at once.
         let has_new_secrets = secrets.iter().any(|(field, _)| !stored.kept.contains(field));
         // The stored secrets may belong to another address, so a draft that keeps none cannot read them.
         let rotated = (stored.kept.is_empty() || logs_in && has_new_secrets).then(Arc::default);
-        Ok(Self { admin, connector, secrets, rotated, origin: Origin::Stored(stored) })
+        Ok(Self { handler, connector, secrets, rotated, origin: Origin::Stored(stored) })
     }
 
     /// Returns whether saving it creates a connector.
@@ -111,7 +111,7 @@ impl<'a> Draft<'a> {
         let mut config = super::connector_secrets::parse_config(&self.connector.config_json)?;
         for (field, sealed) in &self.secrets {
             config[field] =
-                self.admin.services().secrets.open(tenant_id, id, field, sealed)?.into();
+                self.handler.base.services().secrets.open(tenant_id, id, field, sealed)?.into();
         }
         Ok(config)
     }
@@ -119,7 +119,7 @@ impl<'a> Draft<'a> {
     /// Builds its source on this node.
     pub fn source(&self) -> Result<Arc<dyn Source>, Error> {
         let rotated = self.rotated.clone().map(|store| store as Arc<dyn SecretStore>);
-        build_with(self.admin.services(), &self.connector, self.configuration()?, rotated)
+        build_with(self.handler.base.services(), &self.connector, self.configuration()?, rotated)
     }
 
     /// Returns a summary of the source, or why it cannot be read.
@@ -128,7 +128,7 @@ impl<'a> Draft<'a> {
             Ok(summary) => return Ok(Ok(summary)),
             Err(e) => Message::from(Error::from(e)),
         };
-        if let Some(summary) = test_elsewhere(self.admin.services(), &self.connector).await {
+        if let Some(summary) = test_elsewhere(self.handler.base.services(), &self.connector).await {
             return Ok(Ok(summary));
         }
         if self.rotated.is_some() && self.secrets.iter().any(|(field, _)| field == REFRESH_TOKEN) {
@@ -141,20 +141,25 @@ impl<'a> Draft<'a> {
 
     /// Saves the connector, and returns its ID as text.
     pub async fn save(self, by: &Requester) -> Result<String, Error> {
-        let Self { admin, connector, mut secrets, rotated, origin } = self;
+        let Self { handler, connector, mut secrets, rotated, origin } = self;
         let Connector { tenant_id, id, .. } = connector;
         for (field, sealed) in &mut secrets {
             let successor = rotated.as_ref().and_then(|store| store.read(field).ok().flatten());
             if let Some(successor) = successor {
-                *sealed = admin.seal(tenant_id, id, field, sealed.version, &successor)?;
+                *sealed = handler.base.seal(tenant_id, id, field, sealed.version, &successor)?;
             }
         }
         match origin {
             Origin::New(warning) => {
                 let created =
-                    admin.make(by, Command::CreateConnector { connector, secrets }).await?;
+                    handler.base.make(by, Command::CreateConnector { connector, secrets }).await?;
                 if let Some(alert) = warning {
-                    admin.services().catalog.propose("node", Command::RaiseAlert(*alert)).await?;
+                    handler
+                        .base
+                        .services()
+                        .catalog
+                        .propose("node", Command::RaiseAlert(*alert))
+                        .await?;
                 }
                 Ok(created.id)
             }
@@ -162,7 +167,10 @@ impl<'a> Draft<'a> {
                 forget.retain(|had| secrets.iter().all(|(field, _)| field != had));
                 // The source may have rotated a kept secret since it was read.
                 secrets.retain(|(field, _)| !kept.contains(field));
-                admin.make(by, Command::UpdateConnector { connector, secrets, forget }).await?;
+                handler
+                    .base
+                    .make(by, Command::UpdateConnector { connector, secrets, forget })
+                    .await?;
                 Ok(id.to_string())
             }
         }

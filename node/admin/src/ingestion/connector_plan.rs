@@ -11,23 +11,24 @@ use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
 use tonic::Request;
 
+use super::ConnectorHandler;
 use super::runs::scope;
 use crate::convert;
-use crate::service::AdminService;
 
 /// Timeout for the source's estimate.
 const TIMEOUT: Duration = Duration::from_secs(180);
 
-impl AdminService {
+impl ConnectorHandler {
     pub(crate) async fn plan_connector(
         &self,
         request: Request<pb::PlanConnectorRequest>,
     ) -> Result<pb::PlanConnectorResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
-        let record = self.connector(caller.tenant.id, &r.connector)?;
+        let record = self.base.connector(caller.tenant.id, &r.connector)?;
         let scope = scope(r.scope());
-        let source = build_source(self.services(), &record)?;
+        let source = build_source(self.base.services(), &record)?;
         let found = source
             .discover()
             .await
@@ -51,6 +52,7 @@ impl AdminService {
             let position = match scope {
                 RunScope::Incremental => {
                     let shards = self
+                        .base
                         .services()
                         .catalog
                         .view()

@@ -8,7 +8,7 @@ use lakewright_connector::aws::{Access, apply_queue_url};
 use lakewright_proto::{Error, ErrorCode, SourceKind};
 use serde_json::{Map, Value};
 
-use crate::service::AdminService;
+use super::ConnectorHandler;
 
 /// The secret that a source may replace at each login.
 pub(super) const REFRESH_TOKEN: &str = "refresh_token";
@@ -30,7 +30,7 @@ pub(crate) struct StoredSecrets {
     pub is_verified: bool,
 }
 
-impl AdminService {
+impl ConnectorHandler {
     /// Copies omitted secrets into the new configuration unless `drops` is set.
     pub(crate) fn keep_secrets(
         &self,
@@ -43,11 +43,11 @@ impl AdminService {
         for field in kind.secret_keys() {
             let key = (old.tenant_id, old.id, (*field).to_owned());
             let sealed =
-                self.services().catalog.view().get::<Secrets>(&key).map_err(Error::from)?;
+                self.base.services().catalog.view().get::<Secrets>(&key).map_err(Error::from)?;
             if let Some(sealed) = sealed {
                 had.push((
                     (*field).to_owned(),
-                    self.services().secrets.open(old.tenant_id, old.id, field, &sealed)?,
+                    self.base.services().secrets.open(old.tenant_id, old.id, field, &sealed)?,
                 ));
             }
         }

@@ -12,22 +12,21 @@ use lakewright_catalog::records::{Connector, ConnectorStatus, SealedSecret};
 use lakewright_connector::ConnectorKind;
 use lakewright_connector::aws::secrets::{references, resolve_all, with_values};
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{ConnectorId, Error, ErrorCode, SourceKind, Step, TenantId, reasons};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, SourceKind, Step, TenantId};
 use lakewright_server::auth::{Action, authorize};
 use serde_json::Value;
 use tonic::Request;
 
-use super::connector_delete::deleted_at;
 use super::connector_draft::Draft;
 use super::connector_secrets::parse_config;
-use super::connector_state;
 use super::credentials::Credentials;
 use super::stream_tables::StreamTables;
+use super::{ConnectorHandler, connector_state};
 use crate::access::{Caller, not_found};
 use crate::convert;
 use crate::pages::page;
 use crate::run_index::RunFilter;
-use crate::service::AdminService;
+use crate::succession::deleted_at;
 
 /// Maximum runs returned with each listed connector.
 const MAX_RECENT_RUNS: u32 = 20;
@@ -40,20 +39,9 @@ pub(crate) fn check_name(name: &str) -> Result<(), Error> {
     Ok(())
 }
 
-impl AdminService {
-    pub(crate) fn connector(&self, tenant: TenantId, name: &str) -> Result<Connector, Error> {
-        let view = self.services().catalog.view();
-        let found = match name.parse::<ConnectorId>() {
-            Ok(id) => view.get::<Connectors>(&(tenant, id)).map_err(Error::from)?,
-            Err(_) => view.connector_by_name(tenant, name).map_err(Error::from)?,
-        };
-        found.filter(|c| deleted_at(c).is_none()).ok_or_else(|| {
-            not_found(format_args!("connector {name:?}")).because(reasons::UNKNOWN_CONNECTOR, &[])
-        })
-    }
-
+impl ConnectorHandler {
     pub(crate) fn kind(&self, name: &str) -> Result<&Arc<dyn ConnectorKind>, Error> {
-        let kinds = &self.services().kinds;
+        let kinds = &self.base.services().kinds;
         kinds.iter().find(|k| k.name() == name).ok_or_else(|| {
             let known: Vec<_> = kinds.iter().map(|k| k.name()).collect();
             Error::new(
@@ -68,7 +56,7 @@ impl AdminService {
         connector: &Connector,
         with_shards: bool,
     ) -> Result<pb::Connector, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let mut shards = Vec::new();
         if with_shards {
             for ((.., stream, _), _) in view
@@ -88,8 +76,8 @@ impl AdminService {
         drop(view);
         let mut message =
             convert::connector(connector, self.kind(&connector.kind)?.secret_keys(), shards);
-        message.credentials = Credentials { admin: self, connector }.describe()?;
-        connector_state::describe(self.services(), connector, &mut message)?;
+        message.credentials = Credentials { handler: self, connector }.describe()?;
+        connector_state::describe(self.base.services(), connector, &mut message)?;
         Ok(message)
     }
 
@@ -104,7 +92,7 @@ impl AdminService {
         contacts_source: bool,
     ) -> Result<(String, Vec<(String, SealedSecret)>), Error> {
         let invalid = |m: String| Error::new(ErrorCode::InvalidArgument, m);
-        let reach = self.services().reach_of(tenant)?;
+        let reach = self.base.services().reach_of(tenant)?;
         let mut references = references(&config, kind.secret_keys());
         let values = resolve_all(&references, tenant, &reach, Duration::ZERO).await?;
         config = with_values(config, &values);
@@ -144,7 +132,7 @@ impl AdminService {
                     let version = u32::try_from(version).unwrap_or(u32::MAX);
                     secrets.push((
                         (*field).to_owned(),
-                        self.seal(tenant, id, field, version, &secret)?,
+                        self.base.seal(tenant, id, field, version, &secret)?,
                     ));
                 }
             }
@@ -167,7 +155,7 @@ impl AdminService {
         }
         // A folder shares a table with loads only if it names their stream.
         let Some(stream) = config["stream"].as_str().map(str::to_owned) else { return Ok(()) };
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         for feed in view.feeds(tenant, &stream)? {
             if !feed.is_loaded() && parse_config(&feed.connector.config_json)?["row_keys"] != true {
                 return Ok(());
@@ -177,7 +165,7 @@ impl AdminService {
         drop(view);
         for table in tables.iter().filter(|own| own.buckets > 0 && own.streams.contains(&stream)) {
             let Some(hash) = &table.pack else { continue };
-            let pack = self.services().packs.pack(&self.services().catalog, hash)?;
+            let pack = self.base.services().packs.pack(&self.base.services().catalog, hash)?;
             if pack.entities_for(&stream).any(|entity| entity.decisions().is_positional) {
                 config["row_keys"] = Value::Bool(true);
             }
@@ -189,31 +177,35 @@ impl AdminService {
         &self,
         request: Request<pb::CreateConnectorRequest>,
     ) -> Result<pb::Connector, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
         // A retry must succeed even if the source is now unavailable.
-        if let Some(created) = self.services().catalog.previous_result(&by)? {
-            return self
-                .connector_message(&self.past_connector(caller.tenant.id, &created.id)?, false);
+        if let Some(created) = self.base.services().catalog.previous_result(&by)? {
+            return self.connector_message(
+                &self.base.past_connector(caller.tenant.id, &created.id)?,
+                false,
+            );
         }
         check_name(&r.name)?;
         let kind = convert::source_kind(r.kind()).map_or("unspecified", SourceKind::name);
         let config = parse_config(&r.config_json)?;
         let draft = Draft::create(self, caller.tenant.id, &r.name, kind, config).await?;
         let id = draft.save(&by).await?;
-        self.connector_message(&self.past_connector(caller.tenant.id, &id)?, false)
+        self.connector_message(&self.base.past_connector(caller.tenant.id, &id)?, false)
     }
 
     pub(crate) async fn update_connector(
         &self,
         request: Request<pb::UpdateConnectorRequest>,
     ) -> Result<pb::Connector, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
-        let connector = self.connector(caller.tenant.id, &r.connector)?;
-        let by = self.requester(&caller, &r.request_id, &r)?;
-        if self.services().catalog.previous_result(&by)?.is_some() {
+        let connector = self.base.connector(caller.tenant.id, &r.connector)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
+        if self.base.services().catalog.previous_result(&by)?.is_some() {
             return self.connector_message(&connector, false);
         }
         let by = by.expecting(Resource::Connector(connector.tenant_id, connector.id).at(&r.etag));
@@ -226,36 +218,40 @@ impl AdminService {
         }
         let config = parse_config(&r.config_json)?;
         let id = Draft::change(self, connector, config, r.drop_secrets).await?.save(&by).await?;
-        self.connector_message(&self.connector(caller.tenant.id, &id)?, false)
+        self.connector_message(&self.base.connector(caller.tenant.id, &id)?, false)
     }
 
     pub(crate) async fn change_credentials(
         &self,
         request: Request<pb::ChangeCredentialsRequest>,
     ) -> Result<pb::Connector, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
-        let connector = self.connector(caller.tenant.id, &r.connector)?;
+        let connector = self.base.connector(caller.tenant.id, &r.connector)?;
         let by = Requester::from(caller.principal.email.as_str())
             .expecting(Resource::Connector(connector.tenant_id, connector.id).at(&r.etag));
         // The test can spend a single-use token, so an outdated request must not get that far.
-        self.services().catalog.condition(by.id(), by.expected.as_ref())?;
-        Box::pin(Credentials { admin: self, connector: &connector }.change(&by, &r.values)).await?;
-        connector_state::note_test(self.services(), &connector, true).await;
+        self.base.services().catalog.condition(by.id(), by.expected.as_ref())?;
+        Box::pin(Credentials { handler: self, connector: &connector }.change(&by, &r.values))
+            .await?;
+        connector_state::note_test(self.base.services(), &connector, true).await;
         let id = connector.id.to_string();
         if matches!(connector.status, ConnectorStatus::Broken { .. }) {
             return self.set_connector_status(&caller, &id, "", ConnectorStatus::Active).await;
         }
-        self.connector_message(&self.connector(caller.tenant.id, &id)?, false)
+        self.connector_message(&self.base.connector(caller.tenant.id, &id)?, false)
     }
 
     pub(crate) async fn list_connectors(
         &self,
         request: Request<pb::ListConnectorsRequest>,
     ) -> Result<pb::ListConnectorsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
         let r = request.into_inner();
         let all = self
+            .base
             .services()
             .catalog
             .view()
@@ -274,8 +270,8 @@ impl AdminService {
                 .map(|c| RunFilter { connector: Some(c.id), limit, ..RunFilter::default() })
                 .collect();
             let found = self
-                .run_indexes()
-                .find(&self.services().catalog, caller.tenant.id, filters)
+                .run_indexes
+                .find(&self.base.services().catalog, caller.tenant.id, filters)
                 .await?;
             for (connector, runs) in connectors.iter_mut().zip(found) {
                 connector.recent_runs = runs.iter().map(|run| self.run_message(run)).collect();
@@ -288,13 +284,14 @@ impl AdminService {
         &self,
         request: Request<pb::GetConnectorRequest>,
     ) -> Result<pb::Connector, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
         let name = &request.get_ref().connector;
         let is_id = name.parse::<ConnectorId>().is_ok();
         let record = if is_id {
-            self.past_connector(caller.tenant.id, name)
+            self.base.past_connector(caller.tenant.id, name)
         } else {
-            self.connector(caller.tenant.id, name)
+            self.base.connector(caller.tenant.id, name)
         };
         self.connector_message(&record?, true)
     }
@@ -303,15 +300,16 @@ impl AdminService {
         &self,
         request: Request<pb::TestConnectorRequest>,
     ) -> Result<pb::TestConnectorResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
-        let record = self.connector(caller.tenant.id, &request.get_ref().connector)?;
-        let source = build_source(self.services(), &record)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let record = self.base.connector(caller.tenant.id, &request.get_ref().connector)?;
+        let source = build_source(self.base.services(), &record)?;
         let outcome = source.test().await;
-        connector_state::note_test(self.services(), &record, outcome.is_ok()).await;
+        connector_state::note_test(self.base.services(), &record, outcome.is_ok()).await;
         let ok = outcome.is_ok();
         let mut advice = Vec::new();
         let message = outcome.unwrap_or_else(|e| {
-            let cause = advise_credentials(self.services(), &record, e.into());
+            let cause = advise_credentials(self.base.services(), &record, e.into());
             lakewright_api::advice::text(cause, &mut advice)
         });
         Ok(pb::TestConnectorResponse { ok, message, advice })
@@ -321,14 +319,15 @@ impl AdminService {
         &self,
         request: Request<pb::DiscoverConnectorRequest>,
     ) -> Result<pb::DiscoverConnectorResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
-        let record = self.connector(caller.tenant.id, &request.get_ref().connector)?;
-        let source = build_source(self.services(), &record)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let record = self.base.connector(caller.tenant.id, &request.get_ref().connector)?;
+        let source = build_source(self.base.services(), &record)?;
         let streams = source
             .discover()
             .await
             .map_err(|e| Error::new(ErrorCode::Unavailable, Error::from(e)))?;
-        let streams = StreamTables::read(self.services(), &record)?.describe(streams)?;
+        let streams = StreamTables::read(self.base.services(), &record)?.describe(streams)?;
         Ok(pb::DiscoverConnectorResponse { streams })
     }
 
@@ -340,23 +339,24 @@ impl AdminService {
         request_id: &str,
         status: ConnectorStatus,
     ) -> Result<pb::Connector, Error> {
-        let record = self.connector(caller.tenant.id, name)?;
+        let record = self.base.connector(caller.tenant.id, name)?;
         let command =
             Command::SetConnectorStatus { tenant: record.tenant_id, connector: record.id, status };
-        self.propose(&caller.principal, request_id, command).await?;
-        self.connector_message(&self.connector(caller.tenant.id, name)?, true)
+        self.base.propose(&caller.principal, request_id, command).await?;
+        self.connector_message(&self.base.connector(caller.tenant.id, name)?, true)
     }
 
     pub(crate) async fn reset_connector(
         &self,
         request: Request<pb::ResetConnectorRequest>,
     ) -> Result<pb::Connector, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
-        let record = self.connector(caller.tenant.id, &r.connector)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
+        let record = self.base.connector(caller.tenant.id, &r.connector)?;
         let mut streams: Vec<String> = {
-            let view = self.services().catalog.view();
+            let view = self.base.services().catalog.view();
             let shards =
                 view.scan::<SourceShards>(&(record.tenant_id, record.id)).map_err(Error::from)?;
             shards.into_iter().map(|((.., stream, _), _)| stream).collect()
@@ -373,18 +373,19 @@ impl AdminService {
             let request_id = by.step(&stream).request_id();
             let command =
                 Command::ResetStream { tenant: record.tenant_id, connector: record.id, stream };
-            self.propose(&caller.principal, &request_id, command).await?;
+            self.base.propose(&caller.principal, &request_id, command).await?;
         }
         self.connector_message(&record, true)
     }
 }
 
-impl AdminService {
+impl ConnectorHandler {
     pub(crate) async fn pause_connector(
         &self,
         request: Request<pb::PauseConnectorRequest>,
     ) -> Result<pb::Connector, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
         let r = request.into_inner();
         self.set_connector_status(&caller, &r.connector, &r.request_id, ConnectorStatus::Paused)
             .await
@@ -394,9 +395,10 @@ impl AdminService {
         &self,
         request: Request<pb::ResumeConnectorRequest>,
     ) -> Result<pb::Connector, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
         let r = request.into_inner();
-        let record = self.connector(caller.tenant.id, &r.connector)?;
+        let record = self.base.connector(caller.tenant.id, &r.connector)?;
         if matches!(record.status, ConnectorStatus::Broken { .. }) {
             let message = format!("connector {:?} is broken, not paused", record.name);
             return Err(Error::new(ErrorCode::Conflict, message)
@@ -410,9 +412,10 @@ impl AdminService {
         &self,
         request: Request<pb::ClearBrokenRequest>,
     ) -> Result<pb::Connector, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
         let r = request.into_inner();
-        let record = self.connector(caller.tenant.id, &r.connector)?;
+        let record = self.base.connector(caller.tenant.id, &r.connector)?;
         if !matches!(record.status, ConnectorStatus::Broken { .. }) {
             return Err(Error::new(
                 ErrorCode::Conflict,

@@ -15,9 +15,9 @@ use lakewright_proto::{Error, ErrorCode, Message, SourceKind, invalid};
 use lakewright_storage::object::StoreUrl;
 use serde_json::Value;
 
+use super::ConnectorHandler;
 use super::connector_draft::Draft;
 use super::connector_secrets::parse_config;
-use crate::service::AdminService;
 
 const ACCESS_KEY_ID: &str = "access_key_id";
 const EXTERNAL_ID: &str = "external_id";
@@ -35,14 +35,14 @@ fn label(key: &str) -> String {
 
 /// The credentials of one connector.
 pub(super) struct Credentials<'a> {
-    pub admin: &'a AdminService,
+    pub handler: &'a ConnectorHandler,
     pub connector: &'a Connector,
 }
 
 impl Credentials<'_> {
     /// Lists them, without their values.
     pub fn describe(&self) -> Result<Vec<pb::Credential>, Error> {
-        let Self { admin, connector } = *self;
+        let Self { handler, connector } = *self;
         let config: Value = serde_json::from_str(&connector.config_json).unwrap_or_default();
         let url = config["url"].as_str().unwrap_or_default();
         let is_local = connector.kind == SourceKind::Files.name()
@@ -57,9 +57,9 @@ impl Credentials<'_> {
             is_set,
             multiline: ["private_key", "config"].contains(&key),
         };
-        let view = admin.services().catalog.view();
+        let view = handler.base.services().catalog.view();
         let mut credentials = Vec::new();
-        for &key in admin.kind(&connector.kind)?.secret_keys() {
+        for &key in handler.kind(&connector.kind)?.secret_keys() {
             if key == "secret_access_key" {
                 credentials.push(credential(ACCESS_KEY_ID, config[ACCESS_KEY_ID].is_string()));
             }
@@ -81,7 +81,7 @@ impl Credentials<'_> {
                 .within(|cause| format!("the test failed, so nothing was changed: {cause}"))
         };
         let config = self.settings_with(values)?;
-        let draft = match Draft::change(self.admin, self.connector.clone(), config, false).await {
+        let draft = match Draft::change(self.handler, self.connector.clone(), config, false).await {
             // The login at the source failed.
             Err(e) if e.code == ErrorCode::Unavailable => return Err(refused(e.into())),
             draft => draft?,
@@ -108,7 +108,8 @@ impl Credentials<'_> {
         let mut config = parse_config(&self.connector.config_json)?;
         // Another access key would drop it, although it belongs to the role.
         if values.contains_key(ACCESS_KEY_ID)
-            && let Some(id) = configuration(self.admin.services(), self.connector)?.get(EXTERNAL_ID)
+            && let Some(id) =
+                configuration(self.handler.base.services(), self.connector)?.get(EXTERNAL_ID)
         {
             config[EXTERNAL_ID] = id.clone();
         }

@@ -6,18 +6,18 @@ use lakewright_catalog::records::Run;
 use lakewright_connector::is_damage;
 use lakewright_proto::{Error, SourceKind};
 
-use crate::service::AdminService;
+use crate::base::Base;
 
 /// Returns the cause for the latest such file, if the run has any. A file raises its alert once,
 /// but every run counts it.
-pub(super) fn describe(admin: &AdminService, run: &Run) -> Result<Option<String>, Error> {
+pub(super) fn describe(base: &Base, run: &Run) -> Result<Option<String>, Error> {
     let kinds: Vec<&str> =
         run.events.keys().map(String::as_str).filter(|kind| is_damage(kind)).collect();
     if kinds.is_empty() {
         return Ok(None);
     }
     // Other sources report these kinds for a message or page, and do not return to it.
-    let catalog = &admin.services().catalog;
+    let catalog = &base.services().catalog;
     let connector = catalog.view().get::<Connectors>(&(run.tenant_id, run.connector_id))?;
     if connector.is_none_or(|connector| connector.kind != SourceKind::Files.name()) {
         return Ok(None);

@@ -7,6 +7,7 @@ mod redelivered;
 mod retained;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use lakewright_actors::reprocess::replay::{MAX_ADDRESSES, replay};
 use lakewright_actors::reprocess::resolved::Resolution::{self, Accepted, Superseded};
@@ -20,10 +21,11 @@ use tonic::Request;
 
 use super::open_letters::{DISMISSED, History, REPLAYED, ReplaySelection, close_resolved};
 use crate::access::not_found;
+use crate::base::Base;
 use crate::convert::{self, time};
+use crate::data::explain::ExplainHandler;
 use crate::pages::limit;
-use crate::run_index::RunFilter;
-use crate::service::AdminService;
+use crate::run_index::{RunFilter, RunIndexes};
 use crate::sql::{Columns, Cursor, Rows, Sort, equals, filter};
 
 const PLAIN: &str = "tenant_id, connector_id, ingestion_run_id, entity, address_shard, address_offset, source_key, reason, detail, rule, \
@@ -109,18 +111,27 @@ fn read_letter(c: &Columns<'_>, row: usize) -> Result<pb::DeadLetter, Error> {
     })
 }
 
-impl AdminService {
+/// Handles the calls on dead letters.
+#[derive(Clone)]
+pub struct DeadLetterHandler {
+    pub(crate) base: Arc<Base>,
+    pub(crate) explain: Arc<ExplainHandler>,
+    pub(crate) run_indexes: RunIndexes,
+}
+
+impl DeadLetterHandler {
     /// Returns the condition for a connector, unless `name` is empty.
     fn of_connector(&self, tenant: &Tenant, name: &str) -> Result<Option<String>, Error> {
         if name.is_empty() {
             return Ok(None);
         }
-        Ok(equals("connector_id", &self.past_connector(tenant.id, name)?.id.to_string()))
+        Ok(equals("connector_id", &self.base.past_connector(tenant.id, name)?.id.to_string()))
     }
 
     /// Returns the condition for an entity, which may also be given by the name of its table.
     pub(super) fn of_entity(&self, tenant: &Tenant, name: &str) -> Result<Option<String>, Error> {
-        let tables = self.services().catalog.view().scan::<Tables>(&(tenant.id, Layer::Silver))?;
+        let tables =
+            self.base.services().catalog.view().scan::<Tables>(&(tenant.id, Layer::Silver))?;
         let is_entity = tables.iter().any(|(_, table)| table.subject == name);
         let table = tables.iter().find(|(_, table)| !is_entity && table.name == name);
         Ok(equals("entity", table.map_or(name, |(_, table)| table.subject.as_str())))
@@ -135,7 +146,7 @@ impl AdminService {
         let replays =
             RunFilter { replay_of: Some(run.parse()?), limit: usize::MAX, ..RunFilter::default() };
         let found =
-            self.run_indexes().find(&self.services().catalog, tenant.id, vec![replays]).await?;
+            self.run_indexes.find(&self.base.services().catalog, tenant.id, vec![replays]).await?;
         let mut ids = vec![quote::literal(run)];
         ids.extend(found.iter().flatten().map(|replay| quote::literal(&replay.id.to_string())));
         Ok(Some(format!("ingestion_run_id IN ({})", ids.join(", "))))
@@ -148,7 +159,7 @@ impl AdminService {
         sql: &str,
     ) -> Result<Vec<pb::DeadLetter>, Error> {
         let mut letters = Vec::new();
-        for batch in self.rows(tenant, sql).await? {
+        for batch in self.base.rows(tenant, sql).await? {
             for row in 0..batch.num_rows() {
                 letters.push(read_letter(&Columns(&batch), row)?);
             }
@@ -165,14 +176,14 @@ impl AdminService {
         count: usize,
     ) -> Result<Rows<pb::DeadLetter>, Error> {
         let sql = format!("SELECT {PLAIN} FROM system.dead_letters {wanted}");
-        self.rows_after(tenant, &sql, cursor, count, read_letter).await
+        self.base.rows_after(tenant, &sql, cursor, count, read_letter).await
     }
 
     pub(crate) async fn list_dead_letters(
         &self,
         request: Request<pb::ListDeadLettersRequest>,
     ) -> Result<pb::ListDeadLettersResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRawData)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadRawData)?;
         let r = request.into_inner();
         let of_run = match r.with_replays {
             true => self.of_run(&caller.tenant, &r.run_id).await?,
@@ -192,7 +203,7 @@ impl AdminService {
             let count = if r.open_only { OPEN_PAGE } else { size };
             let mut rows = self.letters(&caller.tenant, &wanted, &cursor, count).await?;
             self.mark_letters(&caller.tenant, &mut checks, &mut rows.entries).await?;
-            let (services, tenant) = (self.services(), caller.tenant.id);
+            let (services, tenant) = (self.base.services(), caller.tenant.id);
             if !r.open_only {
                 let (mut dead_letters, next_page_token) = rows.into_page(cursor);
                 close_resolved(services, tenant, &mut dead_letters, &[Accepted, Superseded])
@@ -226,7 +237,7 @@ impl AdminService {
         &self,
         request: Request<pb::GroupDeadLettersRequest>,
     ) -> Result<pb::GroupDeadLettersResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRawData)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadRawData)?;
         let r = request.into_inner();
         let of_run = self.of_run(&caller.tenant, &r.run_id).await?;
         let wanted = filter([
@@ -261,7 +272,7 @@ impl AdminService {
         &self,
         request: Request<pb::GetDeadLetterRequest>,
     ) -> Result<pb::DeadLetter, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRawData)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadRawData)?;
         let r = request.into_inner();
         let a: RecordAddress = r.address.parse()?;
         let here = Some(format!("address_shard = {} AND address_offset = {}", a.shard, a.offset));
@@ -271,7 +282,7 @@ impl AdminService {
         );
         let mut found = self.selected_letters(&caller.tenant, &sql).await?;
         self.mark_letters(&caller.tenant, &mut History::default(), &mut found).await?;
-        close_resolved(self.services(), caller.tenant.id, &mut found, &[Accepted, Superseded])
+        close_resolved(self.base.services(), caller.tenant.id, &mut found, &[Accepted, Superseded])
             .await?;
         // A record's dead letters share its ingestion time, so prefer the open one, which is
         // newest.
@@ -279,7 +290,7 @@ impl AdminService {
         let mut letter =
             found.into_iter().next().ok_or_else(|| not_found(format_args!("dead letter {a}")))?;
         // A dead letter stays readable when its Bronze file is not.
-        if let Ok(record) = Box::pin(self.source_record(caller.tenant.id, a)).await {
+        if let Ok(record) = Box::pin(self.explain.source_record(caller.tenant.id, a)).await {
             (letter.csv_names, letter.csv_values) =
                 cells::split(&record.payload_format, &letter.payload).unwrap_or_default();
         }
@@ -290,11 +301,12 @@ impl AdminService {
         &self,
         request: Request<pb::ReplayDeadLettersRequest>,
     ) -> Result<pb::ReplayDeadLettersResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReplayDeadLetters)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ReplayDeadLetters)?;
         let r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
         let replayed = |run: &Run| run.replay_of.map(|of| of.to_string()).unwrap_or_default();
-        let before = self.runs_before(caller.tenant.id, &by, replayed)?;
+        let before = self.base.runs_before(caller.tenant.id, &by, replayed)?;
         if !before.is_empty() {
             let records = before.iter().map(|run| run.counts.read).sum();
             let runs = before.iter().map(|run| convert::run(run, "")).collect();
@@ -336,10 +348,16 @@ impl AdminService {
         for (run, addresses) in by_run {
             response.records += addresses.len() as u64;
             let addresses: Vec<_> = addresses.into_iter().collect();
-            let id =
-                replay(self.services(), by.step(&run), caller.tenant.id, run.parse()?, &addresses)
-                    .await?;
+            let id = replay(
+                self.base.services(),
+                by.step(&run),
+                caller.tenant.id,
+                run.parse()?,
+                &addresses,
+            )
+            .await?;
             let run = self
+                .base
                 .services()
                 .catalog
                 .view()
@@ -364,7 +382,7 @@ impl AdminService {
             let Rows { mut entries, keys, has_more } =
                 self.letters(tenant, wanted, &cursor, MAX_ADDRESSES).await?;
             self.mark_letters(tenant, &mut checks, &mut entries).await?;
-            close_resolved(self.services(), tenant.id, &mut entries, closed_by).await?;
+            close_resolved(self.base.services(), tenant.id, &mut entries, closed_by).await?;
             if !visit(entries) || !has_more {
                 return Ok(!has_more);
             }
@@ -374,7 +392,7 @@ impl AdminService {
 
     fn reading_run(&self, tenant: lakewright_proto::TenantId, run: &str) -> Result<String, Error> {
         let id: RunId = run.parse()?;
-        let found = self.services().catalog.view().run(tenant, id).map_err(Error::from)?;
+        let found = self.base.services().catalog.view().run(tenant, id).map_err(Error::from)?;
         Ok(found.and_then(|r| r.replay_of).unwrap_or(id).to_string())
     }
 }

@@ -8,14 +8,14 @@ use lakewright_catalog::keyspace::Runs;
 use lakewright_catalog::run_deletion_blocker;
 use lakewright_proto::{Error, ErrorCode, RunId};
 
+use super::ConnectorHandler;
 use crate::access::Caller;
-use crate::delete::DeletionPlan;
-use crate::service::AdminService;
+use crate::deletion_plan::DeletionPlan;
 
 /// Runs per catalog command.
 const BATCH: usize = 1_000;
 
-impl AdminService {
+impl ConnectorHandler {
     pub(crate) fn plan_run_deletion(
         &self,
         caller: &Caller,
@@ -29,7 +29,7 @@ impl AdminService {
         if let Some(before) = &requested.ended_before {
             let before = before.seconds.saturating_mul(1_000_000);
             let (catalog, named) =
-                (&self.services().catalog, ids.iter().copied().collect::<HashSet<RunId>>());
+                (&self.base.services().catalog, ids.iter().copied().collect::<HashSet<RunId>>());
             let mut failed = None;
             let found = catalog.each::<Runs>(&caller.tenant.id, |(_, id), run| {
                 let is_old = run.ended_at.is_some_and(|end| end < before) && !named.contains(&id);

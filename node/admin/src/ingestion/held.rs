@@ -5,7 +5,8 @@ use lakewright_catalog::View;
 use lakewright_catalog::records::{Delivery, Run};
 use lakewright_proto::{Error, Step};
 
-use crate::service::AdminService;
+use crate::base::Base;
+use crate::data::rule_question::rule_question;
 
 /// Returns the table that lacks held records of a run, and their number.
 pub(super) fn records(view: &View<'_>, run: &Run) -> Result<Option<(String, u64)>, Error> {
@@ -19,11 +20,11 @@ pub(super) fn records(view: &View<'_>, run: &Run) -> Result<Option<(String, u64)
 
 /// Describes the first table of a run's stream that has a held delivery which `counts`.
 pub(super) async fn describe(
-    admin: &AdminService,
+    base: &Base,
     run: &Run,
     counts: impl Fn(&Delivery) -> bool,
 ) -> Result<Option<String>, Error> {
-    let catalog = &admin.services().catalog;
+    let catalog = &base.services().catalog;
     let mut tables = catalog.view().tables(run.tenant_id)?;
     tables.retain(|table| table.buckets > 0 && table.parent.is_none());
     for table in tables.iter().filter(|table| table.streams.contains(&run.entity)) {
@@ -31,7 +32,7 @@ pub(super) async fn describe(
         let held = deliveries.into_iter().filter(|of| counts(of)).find_map(|of| of.question);
         let Some(held) = held else { continue };
         let name = &table.name;
-        let why = match Box::pin(admin.rule_question(table)).await? {
+        let why = match Box::pin(rule_question(base.services(), table)).await? {
             Some(question) => question.text,
             None => {
                 let command = Step::Resolve.on(name).command();

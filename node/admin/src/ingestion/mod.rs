@@ -1,7 +1,7 @@
 //! Connectors, runs, schedules, dead letters, quality results and alerts.
 
 pub(crate) mod alerts;
-mod connect;
+pub(crate) mod connect;
 pub(crate) mod connector_delete;
 mod connector_draft;
 pub(crate) mod connector_plan;
@@ -15,9 +15,21 @@ pub(crate) mod delete_runs;
 mod held;
 pub(crate) mod open_letters;
 pub(crate) mod quality;
-mod resolved;
+pub mod rates_job;
 pub(crate) mod runs;
 pub(crate) mod schedules;
 mod stream_tables;
-mod sync;
-mod uploads;
+pub(crate) mod sync;
+pub(crate) mod uploads;
+
+use std::sync::Arc;
+
+use crate::base::Base;
+use crate::run_index::RunIndexes;
+
+/// Handles the calls on connectors, their runs and their schedules.
+#[derive(Clone)]
+pub(crate) struct ConnectorHandler {
+    pub base: Arc<Base>,
+    pub run_indexes: RunIndexes,
+}

@@ -1,13 +1,15 @@
 //! Quality scores and results.
 
+use std::sync::Arc;
+
 use lakewright_api::admin as pb;
 use lakewright_proto::Error;
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use crate::base::Base;
 use crate::convert::time;
 use crate::pages::limit;
-use crate::service::AdminService;
 use crate::sql::{Columns, Cursor, Sort, equals, filter};
 
 const SCORE_ORDER: &[Sort] = &[
@@ -25,12 +27,18 @@ const RESULT_ORDER: &[Sort] = &[
     Sort::Flag("is_valid"),
 ];
 
-impl AdminService {
+/// Handles the calls on quality results.
+#[derive(Clone)]
+pub(crate) struct QualityHandler {
+    pub base: Arc<Base>,
+}
+
+impl QualityHandler {
     pub(crate) async fn list_quality_scores(
         &self,
         request: Request<pb::ListQualityScoresRequest>,
     ) -> Result<pb::ListQualityScoresResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadQuality)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadQuality)?;
         let r = request.into_inner();
         let wanted = filter([equals("entity", &r.entity), equals("ingestion_run_id", &r.run_id)]);
         let (size, cursor) = (limit(r.page_size), Cursor::parse(SCORE_ORDER, &r.page_token)?);
@@ -59,7 +67,7 @@ impl AdminService {
                 run_started_at: Some(time(c.time("started", row)?)),
             })
         };
-        let rows = self.rows_after(&caller.tenant, &sql, &cursor, size, score).await?;
+        let rows = self.base.rows_after(&caller.tenant, &sql, &cursor, size, score).await?;
         let (scores, next_page_token) = rows.into_page(cursor);
         Ok(pb::ListQualityScoresResponse { scores, next_page_token })
     }
@@ -68,7 +76,7 @@ impl AdminService {
         &self,
         request: Request<pb::ListQualityResultsRequest>,
     ) -> Result<pb::ListQualityResultsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadQuality)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadQuality)?;
         let r = request.into_inner();
         let failed = r
             .failed_only
@@ -78,7 +86,7 @@ impl AdminService {
         let (size, cursor) = (limit(r.page_size), Cursor::parse(RESULT_ORDER, &r.page_token)?);
         let sql = format!("SELECT * FROM system.data_quality_results {wanted}");
         let shows_keys =
-            self.permit(&caller.principal, Action::ReadRawData, caller.tenant.id).is_ok();
+            self.base.permit(&caller.principal, Action::ReadRawData, caller.tenant.id).is_ok();
         let result = |c: &Columns<'_>, row: usize| {
             Ok(pb::QualityResult {
                 tenant_id: c.text("tenant_id", row)?,
@@ -97,7 +105,7 @@ impl AdminService {
                 checked_at: Some(time(c.time("checked_at", row)?)),
             })
         };
-        let rows = self.rows_after(&caller.tenant, &sql, &cursor, size, result).await?;
+        let rows = self.base.rows_after(&caller.tenant, &sql, &cursor, size, result).await?;
         let (results, next_page_token) = rows.into_page(cursor);
         Ok(pb::ListQualityResultsResponse { results, next_page_token })
     }

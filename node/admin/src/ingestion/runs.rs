@@ -23,23 +23,22 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
-use super::alerts;
+use super::{ConnectorHandler, alerts};
 use crate::access::not_found;
 use crate::convert;
 use crate::pages::{limit, position, token_at};
 use crate::run_index::{RunFilter, newest};
-use crate::service::AdminService;
 
 /// Minimum interval between progress messages.
 const PROGRESS: Duration = Duration::from_millis(250);
 
-impl AdminService {
+impl ConnectorHandler {
     pub(super) fn run_message(&self, run: &Run) -> pb::IngestionRun {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let connector = view.get::<Connectors>(&(run.tenant_id, run.connector_id)).ok().flatten();
         let waits = view.wait_reason(run).ok().flatten();
         let mut message = pb::IngestionRun {
-            damage: super::damage::describe(self, run).ok().flatten().unwrap_or_default(),
+            damage: super::damage::describe(&self.base, run).ok().flatten().unwrap_or_default(),
             waits_since: waits.as_ref().and_then(|w| w.since).map(convert::time),
             ..convert::run(run, connector.as_ref().map_or("", |c| c.name.as_str()))
         };
@@ -59,16 +58,20 @@ impl AdminService {
         record: &Connector,
         named: &[String],
     ) -> Result<Vec<String>, Error> {
-        let found = build_source(self.services(), record)?.discover().await;
-        let catalog = &self.services().catalog;
+        let found = build_source(self.base.services(), record)?.discover().await;
+        let catalog = &self.base.services().catalog;
         if found.is_err() {
             catalog.propose("node", Command::NoteUnreadable(record.tenant_id, record.id)).await?;
         }
         let found = found.map_err(|e| {
-            runs::source::advise_credentials(self.services(), record, unreadable(&record.name, &e))
+            runs::source::advise_credentials(
+                self.base.services(),
+                record,
+                unreadable(&record.name, &e),
+            )
         })?;
         if named.is_empty() {
-            return runs::stream_names(self.services(), record.tenant_id, &found);
+            return runs::stream_names(self.base.services(), record.tenant_id, &found);
         }
         let names = StreamNames::of(record);
         let view = catalog.view();
@@ -83,7 +86,7 @@ impl AdminService {
         stream: &str,
         scope: RunScope,
     ) -> Result<Option<Run>, Error> {
-        let (view, tenant) = (self.services().catalog.view(), record.tenant_id);
+        let (view, tenant) = (self.base.services().catalog.view(), record.tenant_id);
         let Some(id) = view.get::<OpenRuns>(&(tenant, record.id, scope.open_name(stream)))? else {
             return Ok(None);
         };
@@ -94,10 +97,11 @@ impl AdminService {
         &self,
         request: Request<pb::StartRunRequest>,
     ) -> Result<pb::StartRunResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
         let r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
-        let record = self.connector(caller.tenant.id, &r.connector)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
+        let record = self.base.connector(caller.tenant.id, &r.connector)?;
         let mode = match r.mode() {
             pb::RunMode::Streaming => RunMode::Streaming,
             _ => RunMode::Batch,
@@ -110,13 +114,13 @@ impl AdminService {
         let scope = scope(r.scope());
         // A retry must not conflict with the runs that it already started.
         let is_new = |stream: &&String| {
-            matches!(self.services().catalog.previous_result(&by.step(stream)), Ok(None))
+            matches!(self.base.services().catalog.previous_result(&by.step(stream)), Ok(None))
         };
         let new: Vec<&String> = streams.iter().filter(is_new).collect();
         if scope == RunScope::Full && !new.is_empty() {
             // Reset checkpoints only if the run can start.
             {
-                let view = self.services().catalog.view();
+                let view = self.base.services().catalog.view();
                 let mut open = Vec::new();
                 // A backfill also conflicts, because the reset would clear its checkpoint.
                 for (stream, scope) in
@@ -146,19 +150,20 @@ impl AdminService {
                     connector: record.id,
                     stream: stream.clone(),
                 };
-                self.propose(
-                    &caller.principal,
-                    &by.step(&format!("reset {stream}")).request_id(),
-                    command,
-                )
-                .await?;
+                self.base
+                    .propose(
+                        &caller.principal,
+                        &by.step(&format!("reset {stream}")).request_id(),
+                        command,
+                    )
+                    .await?;
             }
         }
         let (mut started, mut still_read, mut active_runs) = (Vec::new(), Vec::new(), Vec::new());
         for stream in streams {
             let before = self.active_run(&record, &stream, scope)?;
             match runs::start(
-                self.services(),
+                self.base.services(),
                 by.step(&stream),
                 &record,
                 Some(&stream),
@@ -169,7 +174,7 @@ impl AdminService {
             .await
             {
                 Ok(id) => started.push(self.run_message(&find(
-                    &self.services().catalog,
+                    &self.base.services().catalog,
                     record.tenant_id,
                     id,
                 )?)),
@@ -197,12 +202,13 @@ impl AdminService {
         &self,
         request: Request<pb::GetRunRequest>,
     ) -> Result<pb::IngestionRun, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRuns)?;
-        let run = find(&self.services().catalog, caller.tenant.id, request.get_ref().id.parse()?)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadRuns)?;
+        let run =
+            find(&self.base.services().catalog, caller.tenant.id, request.get_ref().id.parse()?)?;
         let mut message = self.run_message(&run);
         if run.has_held {
             let id = run.id;
-            let held = super::held::describe(self, &run, move |of: &Delivery| of.run == id);
+            let held = super::held::describe(&self.base, &run, move |of: &Delivery| of.run == id);
             message.held = held.await?.unwrap_or_default();
         }
         Ok(message)
@@ -212,12 +218,12 @@ impl AdminService {
         &self,
         request: Request<pb::ListRunsRequest>,
     ) -> Result<pb::ListRunsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRuns)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadRuns)?;
         let r = request.into_inner();
         let only = if r.connector.is_empty() {
             None
         } else {
-            Some(self.past_connector(caller.tenant.id, &r.connector)?.id)
+            Some(self.base.past_connector(caller.tenant.id, &r.connector)?.id)
         };
         let status = match r.status() {
             pb::RunStatus::Unspecified => None,
@@ -229,13 +235,13 @@ impl AdminService {
         };
         // The token has the last returned run ID. IDs are ordered by time.
         let before = position::<Run, _>(&r.page_token)?;
-        let (catalog, size) = (&self.services().catalog, limit(r.page_size));
+        let (catalog, size) = (&self.base.services().catalog, limit(r.page_size));
         let mut rows = if only.is_none() && status.is_none() {
             newest(catalog, caller.tenant.id, before, size + 1)?
         } else {
             let filter =
                 RunFilter { connector: only, status, replay_of: None, before, limit: size + 1 };
-            self.run_indexes().find(catalog, caller.tenant.id, vec![filter]).await?.concat()
+            self.run_indexes.find(catalog, caller.tenant.id, vec![filter]).await?.concat()
         };
         let is_last = rows.len() <= size;
         rows.truncate(size);
@@ -251,7 +257,8 @@ impl AdminService {
         &self,
         request: Request<pb::CancelRunRequest>,
     ) -> Result<pb::IngestionRun, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
         let r = request.into_inner();
         let run: RunId = r.id.parse()?;
         let command = Command::FinishRun {
@@ -262,17 +269,17 @@ impl AdminService {
             breaks: false,
             read_by: None,
         };
-        self.propose(&caller.principal, &r.request_id, command).await?;
-        Ok(self.run_message(&find(&self.services().catalog, caller.tenant.id, run)?))
+        self.base.propose(&caller.principal, &r.request_id, command).await?;
+        Ok(self.run_message(&find(&self.base.services().catalog, caller.tenant.id, run)?))
     }
 
     pub(crate) async fn follow_run(
         &self,
         request: Request<pb::FollowRunRequest>,
     ) -> Result<ReceiverStream<Result<pb::RunProgress, Status>>, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadRuns)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadRuns)?;
         let id: RunId = request.get_ref().id.parse()?;
-        let catalog = self.services().catalog.clone();
+        let catalog = self.base.services().catalog.clone();
         let first = find(&catalog, caller.tenant.id, id)?;
         let estimate = self.estimate(&first).await;
         let (sender, receiver) = mpsc::channel(4);
@@ -311,13 +318,14 @@ impl AdminService {
     /// Returns the source's size estimate for the stream, or `None` if it is unavailable or slow.
     async fn estimate(&self, run: &Run) -> Option<(u64, u64)> {
         let record = self
+            .base
             .services()
             .catalog
             .view()
             .get::<Connectors>(&(run.tenant_id, run.connector_id))
             .ok()
             .flatten()?;
-        let source = build_source(self.services(), &record).ok()?;
+        let source = build_source(self.base.services(), &record).ok()?;
         tokio::time::timeout(Duration::from_secs(2), source.estimate(&run.entity)).await.ok()?
     }
 }

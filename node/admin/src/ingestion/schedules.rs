@@ -11,10 +11,10 @@ use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
 use tonic::Request;
 
+use super::ConnectorHandler;
 use crate::access::not_found;
 use crate::convert::time;
 use crate::pages::page;
-use crate::service::AdminService;
 
 const SECOND: i64 = 1_000_000;
 /// Maximum delay of a scheduled start.
@@ -30,15 +30,16 @@ pub(crate) fn first_start(cron: &str, zone: &str, jitter_seconds: u64) -> Result
     next.ok_or_else(|| invalid(format!("cron expression {cron:?} matches no future time")))
 }
 
-impl AdminService {
+impl ConnectorHandler {
     pub(crate) async fn set_schedule(
         &self,
         request: Request<pb::SetScheduleRequest>,
     ) -> Result<pb::Schedule, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
-        let connector = self.connector(caller.tenant.id, &r.connector)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
+        let connector = self.base.connector(caller.tenant.id, &r.connector)?;
         let by = by.expecting(Resource::Schedule(connector.tenant_id, connector.id).at(&r.etag));
         let zone = if r.zone.is_empty() { "UTC".to_owned() } else { r.zone };
         let next_at = first_start(&r.cron, &zone, r.jitter_seconds)?;
@@ -55,9 +56,10 @@ impl AdminService {
             last_error: None,
             retry_at: 0,
         };
-        self.make(&by, Command::SetSchedule(schedule)).await?;
+        self.base.make(&by, Command::SetSchedule(schedule)).await?;
         let key = (connector.tenant_id, connector.id);
-        let set = self.services().catalog.view().get::<Schedules>(&key).map_err(Error::from)?;
+        let set =
+            self.base.services().catalog.view().get::<Schedules>(&key).map_err(Error::from)?;
         set.map(|s| message(&s, &connector)).ok_or_else(|| not_found("the new schedule"))
     }
 
@@ -65,9 +67,10 @@ impl AdminService {
         &self,
         request: Request<pb::ListSchedulesRequest>,
     ) -> Result<pb::ListSchedulesResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
         let r = request.into_inner();
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let mut all = Vec::new();
         for (key, schedule) in view.scan::<Schedules>(&caller.tenant.id).map_err(Error::from)? {
             let connector = view.get::<Connectors>(&key).map_err(Error::from)?;
@@ -82,11 +85,12 @@ impl AdminService {
         &self,
         request: Request<pb::ClearScheduleRequest>,
     ) -> Result<pb::ClearScheduleResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
-        let connector = self.connector(caller.tenant.id, &request.get_ref().connector)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let connector = self.base.connector(caller.tenant.id, &request.get_ref().connector)?;
         let command =
             Command::ClearSchedule { tenant: connector.tenant_id, connector: connector.id };
-        self.propose(&caller.principal, &request.get_ref().request_id, command).await?;
+        self.base.propose(&caller.principal, &request.get_ref().request_id, command).await?;
         Ok(pb::ClearScheduleResponse {})
     }
 }

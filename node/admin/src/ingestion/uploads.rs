@@ -1,5 +1,7 @@
 //! Uploads data and model files to the object store, where every node can read them.
 
+use std::sync::Arc;
+
 use futures::TryStreamExt as _;
 use lakewright_api::admin as pb;
 use lakewright_connector::names::is_upload_name;
@@ -12,7 +14,9 @@ use object_store::{ObjectStoreExt as _, WriteMultipart};
 use tonic::{Request, Streaming};
 
 use crate::access::Caller;
-use crate::service::AdminService;
+use crate::base::Base;
+use crate::data::models::ModelHandler;
+use crate::retries::Retries;
 
 /// Multipart upload part size and concurrency.
 const PART: (usize, usize) = (8 << 20, 3);
@@ -31,7 +35,15 @@ fn store_error(e: &object_store::Error) -> Error {
     Error::new(ErrorCode::Unavailable, format!("the file could not be stored: {e}")).caused_by(e)
 }
 
-impl AdminService {
+/// Receives uploaded files.
+#[derive(Clone)]
+pub(crate) struct UploadHandler {
+    pub base: Arc<Base>,
+    pub retries: Arc<Retries>,
+    pub models: Arc<ModelHandler>,
+}
+
+impl UploadHandler {
     pub(crate) async fn upload_file(
         &self,
         request: Request<Streaming<pb::UploadFileRequest>>,
@@ -43,10 +55,11 @@ impl AdminService {
         };
         let request = Request::from_parts(metadata, extensions, ());
         let action = if first.model { Action::ManageModels } else { Action::ManageConnectors };
-        let caller = self.caller(&request, &first.tenant, action)?;
-        let id = self.retryable(Some(&caller.principal), "upload_file", &mut first)?;
-        let admin = self.clone();
-        self.once(id, Box::pin(async move { admin.store_upload(&caller, first, pieces).await }))
+        let caller = self.base.caller(&request, &first.tenant, action)?;
+        let id = self.retries.retryable(Some(&caller.principal), "upload_file", &mut first)?;
+        let handler = self.clone();
+        self.retries
+            .once(id, Box::pin(async move { handler.store_upload(&caller, first, pieces).await }))
             .await
     }
 
@@ -56,9 +69,9 @@ impl AdminService {
         first: pb::UploadFileRequest,
         mut pieces: Streaming<pb::UploadFileRequest>,
     ) -> Result<pb::UploadFileResponse, Error> {
-        let store = self.services().store.inner().clone();
+        let store = self.base.services().store.inner().clone();
         let place = if first.model {
-            Path::from(self.model_upload_path(caller.tenant.id, &first).await?)
+            Path::from(self.models.model_upload_path(caller.tenant.id, &first).await?)
         } else if is_upload_name(&first.upload) {
             Path::from(paths::uploads(caller.tenant.id, &first.upload))
         } else {

@@ -12,26 +12,27 @@ use lakewright_server::auth::Action;
 use tokio_util::task::AbortOnDropHandle;
 use tonic::Request;
 
+use super::LakeHandler;
 use crate::convert::time;
 use crate::pages;
-use crate::service::AdminService;
 
 /// Maximum erasures per page.
 const PAGE: usize = 1_000;
 
-impl AdminService {
+impl LakeHandler {
     pub(crate) async fn plan_subject_erasure(
         &self,
         request: Request<pb::PlanSubjectErasureRequest>,
     ) -> Result<pb::SubjectErasurePlan, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         let (r, tenant, services) =
-            (request.into_inner(), caller.tenant.id, self.services().clone());
-        let admin = self.clone();
+            (request.into_inner(), caller.tenant.id, self.base.services().clone());
+        let handler = self.clone();
         let scan = Box::pin(async move {
             erasures::plan(
                 &services,
-                admin.engine(),
+                handler.base.engine(),
                 tenant,
                 identifiers(&r.subjects, &r.mentions, r.erase_other_rows),
             )
@@ -70,14 +71,23 @@ impl AdminService {
         &self,
         request: Request<pb::StartSubjectErasureRequest>,
     ) -> Result<pb::SubjectErasure, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         let r = request.into_inner();
         let tenant = caller.tenant.id;
-        let admin = self.clone();
+        let handler = self.clone();
         let start = Box::pin(async move {
             let who = identifiers(&r.subjects, &r.mentions, r.erase_other_rows);
             let user = &caller.principal.email;
-            erasures::start(admin.services(), admin.engine(), tenant, who, user, &r.reference).await
+            erasures::start(
+                handler.base.services(),
+                handler.base.engine(),
+                tenant,
+                who,
+                user,
+                &r.reference,
+            )
+            .await
         });
         self.scan_tenant(tenant, start).await.map(message)
     }
@@ -88,7 +98,7 @@ impl AdminService {
         tenant: TenantId,
         scan: BoxFuture<'static, Result<T, Error>>,
     ) -> Result<T, Error> {
-        let work = &self.services().work;
+        let work = &self.base.services().work;
         let task = AbortOnDropHandle::new(work.spawn(work.clone().of_tenant(tenant, scan)));
         task.await.map_err(|e| Error::new(ErrorCode::Internal, format!("the scan failed: {e}")))?
     }
@@ -97,8 +107,8 @@ impl AdminService {
         &self,
         request: Request<pb::SubjectErasureRequest>,
     ) -> Result<pb::SubjectErasure, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
-        erasures::get(self.services(), caller.tenant.id, request.get_ref().number).map(message)
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        erasures::get(self.base.services(), caller.tenant.id, request.get_ref().number).map(message)
     }
 
     pub(crate) async fn list_subject_erasures(
@@ -106,20 +116,20 @@ impl AdminService {
         request: Request<pb::ListSubjectErasuresRequest>,
     ) -> Result<pb::ListSubjectErasuresResponse, Error> {
         let tenant =
-            self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?.tenant.id;
+            self.base.caller(&request, &request.get_ref().tenant, Action::ReadTables)?.tenant.id;
         let r = request.get_ref();
         let after = pages::position::<pb::SubjectErasure, u32>(&r.page_token)?.unwrap_or(r.after);
         let size = if r.page_size == 0 { PAGE } else { pages::limit(r.page_size) };
         let (from, to) = ((tenant, after.saturating_add(1)), (tenant, u32::MAX));
         let mut page =
-            self.services().catalog.view().between::<SubjectErasures>(&from, &to, size + 1)?;
+            self.base.services().catalog.view().between::<SubjectErasures>(&from, &to, size + 1)?;
         let has_more = page.len() > size;
         page.truncate(size);
         let last = page.last().filter(|_| has_more).map(|(key, _)| key.1);
         let next_page_token = last.map(pages::token_at::<pb::SubjectErasure>).unwrap_or_default();
         let public_key = match page.is_empty() {
             true => String::new(),
-            false => certificate::public_key(self.services(), tenant)?,
+            false => certificate::public_key(self.base.services(), tenant)?,
         };
         let erasures = page.into_iter().map(|(_, erasure)| message(erasure)).collect();
         Ok(pb::ListSubjectErasuresResponse { erasures, public_key, next_page_token })
@@ -130,10 +140,10 @@ impl AdminService {
         request: Request<pb::GetErasureCertificateRequest>,
     ) -> Result<pb::ErasureCertificate, Error> {
         let r = request.get_ref();
-        let caller = self.caller(&request, &r.tenant, Action::ReadTables)?;
-        let erasure = erasures::get(self.services(), caller.tenant.id, r.number)?;
+        let caller = self.base.caller(&request, &r.tenant, Action::ReadTables)?;
+        let erasure = erasures::get(self.base.services(), caller.tenant.id, r.number)?;
         Ok(pb::ErasureCertificate {
-            json: certificate::read(self.services(), &erasure, r.latest).await?,
+            json: certificate::read(self.base.services(), &erasure, r.latest).await?,
         })
     }
 
@@ -142,8 +152,8 @@ impl AdminService {
         request: Request<pb::SubjectErasureRequest>,
     ) -> Result<pb::SubjectErasure, Error> {
         let r = request.get_ref();
-        let caller = self.caller(&request, &r.tenant, Action::MaintainTables)?;
-        erasures::lift(self.services(), caller.tenant.id, r.number, &caller.principal.email)
+        let caller = self.base.caller(&request, &r.tenant, Action::MaintainTables)?;
+        erasures::lift(self.base.services(), caller.tenant.id, r.number, &caller.principal.email)
             .await
             .map(message)
     }

@@ -6,16 +6,16 @@ use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use super::LakeHandler;
 use crate::convert::time;
 use crate::pages::page;
-use crate::service::AdminService;
 
-impl AdminService {
+impl LakeHandler {
     pub(crate) async fn list_lance_datasets(
         &self,
         request: Request<pb::ListLanceDatasetsRequest>,
     ) -> Result<pb::ListLanceDatasetsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
         let (r, all) = (request.get_ref(), self.lance_datasets(caller.tenant.id).await?.datasets);
         let (datasets, next_page_token) =
             page(all, r.page_size, &r.page_token, |dataset| dataset.index.clone())?;
@@ -26,14 +26,15 @@ impl AdminService {
         &self,
         request: Request<pb::PublishLanceDatasetsRequest>,
     ) -> Result<pb::ListLanceDatasetsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
-        let (tenant, lance) = (caller.tenant.id, self.lance().clone());
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let (tenant, lance) = (caller.tenant.id, self.lance.clone());
         if !lance.is_enabled {
             let message = "Lance datasets are disabled; set `lance.enabled = true` on the node";
             return Err(Error::new(ErrorCode::Conflict, message));
         }
         let publish = async move { lance.publish(tenant).await }.boxed();
-        self.services().work.clone().of_tenant(tenant, publish).await?;
+        self.base.services().work.clone().of_tenant(tenant, publish).await?;
         self.lance_datasets(tenant).await
     }
 
@@ -42,7 +43,7 @@ impl AdminService {
         tenant: TenantId,
     ) -> Result<pb::ListLanceDatasetsResponse, Error> {
         let datasets =
-            self.lance().list(tenant).boxed().await?.into_iter().map(|p| pb::LanceDataset {
+            self.lance.list(tenant).boxed().await?.into_iter().map(|p| pb::LanceDataset {
                 index: p.index,
                 uri: p.uri,
                 version: p.version,

@@ -11,40 +11,41 @@ use lakewright_proto::{Advise as _, Error, Feature, Step, TenantId, invalid};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use super::LakeHandler;
 use crate::access::not_found;
 use crate::convert::time;
 use crate::pages::page;
-use crate::service::AdminService;
 
 /// The longest period: 100 years.
 const MAX_DAYS: u32 = 36_525;
 /// Maximum bytes in the reason for a hold.
 const MAX_REASON: usize = 1_024;
 
-impl AdminService {
+impl LakeHandler {
     pub(crate) async fn get_lifecycle_policy(
         &self,
         request: Request<pb::GetLifecyclePolicyRequest>,
     ) -> Result<pb::LifecyclePolicy, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
-        Ok(policy_message(self.services().catalog.view().lifecycle_policy(caller.tenant.id)?))
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        Ok(policy_message(self.base.services().catalog.view().lifecycle_policy(caller.tenant.id)?))
     }
 
     pub(crate) async fn update_lifecycle_policy(
         &self,
         request: Request<pb::UpdateLifecyclePolicyRequest>,
     ) -> Result<pb::LifecyclePolicy, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
         let tenant = caller.tenant.id;
-        let old = self.services().catalog.view().lifecycle_policy(tenant)?;
+        let old = self.base.services().catalog.view().lifecycle_policy(tenant)?;
         let r = request.into_inner();
         let new = changed(old, r.change)?;
         if new.expires_undecided {
-            self.services().catalog.require(Feature::Version2)?;
+            self.base.services().catalog.require(Feature::Version2)?;
         }
         let command = Command::Lifecycle(LifecycleCommand::SetPolicy { tenant, old, new });
         let expected = Resource::LifecyclePolicy(tenant).at(&r.etag);
-        self.propose_if(&caller.principal, "", expected, command).await?;
+        self.base.propose_if(&caller.principal, "", expected, command).await?;
         let period =
             |p: LifecyclePolicy| (p.retention && p.expires_current_rows()).then_some(p.silver_days);
         if let Some(days) = period(new).filter(|days| period(old) != Some(*days)) {
@@ -52,7 +53,7 @@ impl AdminService {
                 format!("current rows expire when no source has delivered them for {days} days")
                     .advise("; to expire only history, run `{}`", [Step::KeepCurrentRows]);
             let alert = Alert::new(tenant, ROWS_EXPIRING, "silver", message);
-            self.services().catalog.propose("retention", Command::RaiseAlert(alert)).await?;
+            self.base.services().catalog.propose("retention", Command::RaiseAlert(alert)).await?;
         }
         Ok(policy_message(new))
     }
@@ -66,7 +67,7 @@ impl AdminService {
             true => (Action::ReadTenant, Mode::DryRun),
             false => (Action::ManageRetention, Mode::Now),
         };
-        let caller = self.caller(&request, &r.tenant, action)?;
+        let caller = self.base.caller(&request, &r.tenant, action)?;
         if !r.dry_run && (r.change.is_some() || r.after_days > 0) {
             return Err(invalid("change and after_days require dry_run"));
         }
@@ -91,11 +92,12 @@ impl AdminService {
         &self,
         request: Request<pb::TierFilesRequest>,
     ) -> Result<pb::TierFilesResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
-        if !self.services().store.has_classes() {
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
+        if !self.base.services().store.has_classes() {
             return Err(invalid("the lake is a local directory; only S3 has storage classes"));
         }
-        let pass = Pass::open(self.services(), caller.tenant.id)?;
+        let pass = Pass::open(self.base.services(), caller.tenant.id)?;
         let (files, bytes) = Box::pin(tiers::run(&pass)).await?;
         Ok(pb::TierFilesResponse { files, bytes })
     }
@@ -105,7 +107,7 @@ impl AdminService {
         request: Request<pb::GetStorageCostRequest>,
     ) -> Result<pb::StorageCost, Error> {
         let r = request.get_ref();
-        let caller = self.caller(&request, &r.tenant, Action::ReadTenant)?;
+        let caller = self.base.caller(&request, &r.tenant, Action::ReadTenant)?;
         let prices = match r.prices[..] {
             [] => cost::PRICES,
             [a, b, c] if r.prices.iter().all(|p| p.is_finite() && *p >= 0.0) => [a, b, c],
@@ -125,7 +127,7 @@ impl AdminService {
         Ok(pb::StorageCost {
             lines: lines.collect(),
             transition_usd: report.transitions,
-            has_classes: self.services().store.has_classes(),
+            has_classes: self.base.services().store.has_classes(),
         })
     }
 
@@ -133,7 +135,8 @@ impl AdminService {
         &self,
         request: Request<pb::CreateHoldRequest>,
     ) -> Result<pb::Hold, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         validate_slug("hold name", &r.name)?;
         if r.reason.len() > MAX_REASON {
@@ -142,18 +145,18 @@ impl AdminService {
         let scope = match (r.table.is_empty(), r.subjects.is_empty()) {
             (true, true) => HoldScope::Tenant,
             (false, true) => {
-                let table = self.table(tenant, &r.table)?;
+                let table = self.base.table(tenant, &r.table)?;
                 HoldScope::Table(table.layer, table.name)
             }
             (true, false) => HoldScope::Subject(
-                lakewright_erasure::hash_subject(self.services(), tenant, &r.subjects).await?,
+                lakewright_erasure::hash_subject(self.base.services(), tenant, &r.subjects).await?,
             ),
             (false, false) => return Err(invalid("a hold covers a table or a subject, not both")),
         };
         let hold = Hold { name: r.name.clone(), reason: r.reason, scope, placed_at: 0 };
         let command = Command::Lifecycle(LifecycleCommand::PlaceHold(tenant, hold));
-        self.propose(&caller.principal, &r.request_id, command).await?;
-        let holds = self.services().catalog.view().holds(tenant)?;
+        self.base.propose(&caller.principal, &r.request_id, command).await?;
+        let holds = self.base.services().catalog.view().holds(tenant)?;
         let hold = holds.into_iter().find(|hold| hold.name == r.name).map(hold_message);
         hold.ok_or_else(|| not_found(format_args!("legal hold {:?}", r.name)))
     }
@@ -162,8 +165,9 @@ impl AdminService {
         &self,
         request: Request<pb::ListHoldsRequest>,
     ) -> Result<pb::ListHoldsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
-        let holds = self.services().catalog.view().holds(caller.tenant.id)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
+        let holds = self.base.services().catalog.view().holds(caller.tenant.id)?;
         let r = request.get_ref();
         let (holds, next_page_token) =
             page(holds, r.page_size, &r.page_token, |hold| hold.name.clone())?;
@@ -177,10 +181,11 @@ impl AdminService {
         &self,
         request: Request<pb::ReleaseHoldRequest>,
     ) -> Result<pb::ReleaseHoldResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
         let r = request.into_inner();
         let command = Command::Lifecycle(LifecycleCommand::ReleaseHold(caller.tenant.id, r.name));
-        self.propose(&caller.principal, &r.request_id, command).await?;
+        self.base.propose(&caller.principal, &r.request_id, command).await?;
         Ok(pb::ReleaseHoldResponse {})
     }
 
@@ -190,10 +195,10 @@ impl AdminService {
         change: Option<pb::LifecyclePolicy>,
         after_days: u32,
     ) -> Result<Pass, Error> {
-        let mut pass = Pass::open(self.services(), tenant)?;
+        let mut pass = Pass::open(self.base.services(), tenant)?;
         pass.policy = changed(pass.policy, change)?;
         pass.now += i64::from(days(after_days)?) * DAY_US;
-        pass.keep_undecided(self).await?;
+        pass.keep_undecided(self.dead_letters.as_ref()).await?;
         Ok(pass)
     }
 }

@@ -7,20 +7,20 @@ use lakewright_proto::Error;
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use super::LakeHandler;
 use crate::access::not_found;
 use crate::convert::time;
-use crate::service::AdminService;
 
-impl AdminService {
+impl LakeHandler {
     pub(crate) async fn publish_tables(
         &self,
         request: Request<pb::PublishTablesRequest>,
     ) -> Result<pb::PublishTablesResponse, Error> {
         let r = request.get_ref();
         let action = if r.status_only { Action::ReadTables } else { Action::MaintainTables };
-        let tenant = self.caller(&request, &r.tenant, action)?.tenant.id;
+        let tenant = self.base.caller(&request, &r.tenant, action)?.tenant.id;
         let selected = || -> Result<Vec<Publishable>, Error> {
-            let mut all = self.services().catalog.view().publishable_tables(tenant)?;
+            let mut all = self.base.services().catalog.view().publishable_tables(tenant)?;
             all.retain(|t| {
                 r.table.is_empty() || r.table == t.name.qualified() || r.table == t.name.name
             });
@@ -31,10 +31,10 @@ impl AdminService {
         };
         match (r.status_only, r.table.is_empty()) {
             (true, _) => {}
-            (false, true) => self.publisher().publish_all(tenant).await?,
+            (false, true) => self.publisher.publish_all(tenant).await?,
             (false, false) => {
                 for table in selected()? {
-                    self.publisher().publish_now(&table.name).await?;
+                    self.publisher.publish_now(&table.name).await?;
                 }
             }
         }

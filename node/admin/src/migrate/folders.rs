@@ -10,11 +10,11 @@ use lakewright_proto::{Error, SourceKind};
 use lakewright_sources::files::FilesConfig;
 use serde_json::{Map, Value};
 
-use crate::ingestion::connector_delete::deleted_at;
-use crate::service::AdminService;
+use super::MigrationHandler;
+use crate::succession::deleted_at;
 
-pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
-    let services = admin.services();
+pub(super) async fn run(handler: &MigrationHandler, tenant: &Tenant) -> Result<(), Error> {
+    let services = handler.base.services();
     let connectors = services.catalog.view().scan::<Connectors>(&tenant.id)?;
     for (key, connector) in connectors {
         if connector.kind != SourceKind::Files.name() || deleted_at(&connector).is_some() {

@@ -11,8 +11,8 @@ use lakewright_sql::walk::visit_expressions_mut;
 
 use super::Stored;
 use super::operands::{self, Rules};
+use super::stored::plan;
 use super::syntax::call;
-use super::text::plan;
 use super::types::{Labels, Types, has_real};
 
 /// The functions that a formula applies to aggregates and metrics.

@@ -12,9 +12,8 @@ use serde_yaml_ng::Value;
 
 use super::operands::Rules;
 use super::text::{self, REVIEW_CALL, Upgraded, upgrade_expression};
-use super::{Stored, alert, fragments};
+use super::{MigrationHandler, Stored, alert, fragments};
 use crate::data::packs::settings::Files;
-use crate::service::AdminService;
 
 /// Each spelling of the keyword in `SUM(n) WHERE won`, with SQL that stands for it during a rewrite.
 const CONDITIONS: [(&str, &str); 2] =
@@ -33,26 +32,27 @@ struct Part<'a> {
 }
 
 /// Reports the tenant's aggregates of joined rows, which counted a row once for each match.
-pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
-    let definitions = lakewright_metrics::for_tenant(&admin.services().catalog.view(), tenant.id)?;
+pub(super) async fn run(handler: &MigrationHandler, tenant: &Tenant) -> Result<(), Error> {
+    let definitions =
+        lakewright_metrics::for_tenant(&handler.base.services().catalog.view(), tenant.id)?;
     for (metric, message) in definitions.aggregates_of_joined_rows() {
         if BUILTIN.iter().all(|(name, _)| *name != metric.origin.pack) {
-            alert(admin, tenant.id, &format!("metric {}", metric.name), &message).await?;
+            alert(handler, tenant.id, &format!("metric {}", metric.name), &message).await?;
         }
     }
     Ok(())
 }
 
 pub(super) async fn rewrite(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     tenant: &Tenant,
     pack: &Arc<LoadedPack>,
     files: &mut Files,
 ) -> Result<(), Error> {
-    let session = admin.view_session(tenant.id)?.for_pack(pack)?;
+    let session = handler.base.view_session(tenant.id)?.for_pack(pack)?;
     let packs = session.packs()?;
     let plan = session.verbatim();
-    let catalog = &admin.services().catalog;
+    let catalog = &handler.base.services().catalog;
     let definitions = lakewright_metrics::for_tenant(&catalog.view(), tenant.id)?;
     let kind = Kind::Metric(pack);
     for (path, content) in files.iter_mut() {
@@ -81,7 +81,7 @@ pub(super) async fn rewrite(
                         part.subject,
                         pack.pack.name()
                     );
-                    alert(admin, tenant.id, &part.subject, &message).await?;
+                    alert(handler, tenant.id, &part.subject, &message).await?;
                     *part.text = match part.table {
                         Some(_) => format!("{REVIEW_CALL}({})", part.text),
                         // A formula allows other functions only within an aggregate.

@@ -17,6 +17,7 @@ mod join_keys;
 mod mart_days;
 mod metrics;
 mod operands;
+mod pack_files;
 mod packs;
 mod patterns;
 mod policies;
@@ -24,6 +25,7 @@ mod quotients;
 mod reading;
 mod samples;
 mod saved_queries;
+mod stored;
 mod syntax;
 mod table_expressions;
 mod tables;
@@ -34,6 +36,7 @@ mod types;
 mod undeleted;
 mod views;
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::{FutureExt as _, StreamExt as _};
@@ -44,10 +47,13 @@ use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{Alert, Tenant};
 use lakewright_proto::{Error, ErrorCode, Feature, Message, TenantId, boxed};
 
-use crate::service::AdminService;
-use text::Stored;
+use stored::Stored;
+
+use crate::base::Base;
+use crate::data::packs::PackHandler;
+use crate::ingestion::alerts::AlertHandler;
+pub use stored::POSTGRES_DIVISION;
 pub use text::upgrade;
-pub use views::POSTGRES_DIVISION;
 
 /// Alert kind: something that an earlier release stored needs a change by a user.
 const UPGRADE_INCOMPLETE: &str = "upgrade_incomplete";
@@ -57,35 +63,35 @@ const STARTUP_LIMIT: Duration = Duration::from_secs(30);
 const MAX_TENANTS: usize = 4;
 
 /// Runs the steps in order.
-async fn run_steps(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
-    folders::run(admin, tenant).boxed().await?;
-    reading::run(admin, tenant).boxed().await?;
-    tables::run(admin, tenant).boxed().await?;
-    builtin::run(admin, tenant).boxed().await?;
-    mart_days::run(admin, tenant).boxed().await?;
-    packs::run(admin, tenant).boxed().await?;
-    metrics::run(admin, tenant).boxed().await?;
-    views::run(admin, tenant).boxed().await?;
-    table_expressions::rewrite(admin, tenant, None).boxed().await?;
-    policies::rewrite(admin, tenant, None).boxed().await?;
-    saved_queries::run(admin, tenant).boxed().await?;
-    current_rows::run(admin, tenant).boxed().await?;
-    samples::run(admin, tenant).boxed().await?;
+async fn run_steps(handler: &MigrationHandler, tenant: &Tenant) -> Result<(), Error> {
+    folders::run(handler, tenant).boxed().await?;
+    reading::run(handler, tenant).boxed().await?;
+    tables::run(handler, tenant).boxed().await?;
+    builtin::run(handler, tenant).boxed().await?;
+    mart_days::run(handler, tenant).boxed().await?;
+    packs::run(handler, tenant).boxed().await?;
+    metrics::run(handler, tenant).boxed().await?;
+    views::run(handler, tenant).boxed().await?;
+    table_expressions::rewrite(handler, tenant, None).boxed().await?;
+    policies::rewrite(handler, tenant, None).boxed().await?;
+    saved_queries::run(handler, tenant).boxed().await?;
+    current_rows::run(handler, tenant).boxed().await?;
+    samples::run(handler, tenant).boxed().await?;
     Ok(())
 }
 
 /// Migrates a tenant, unless that has been done.
-async fn migrate(admin: &AdminService, tenant: TenantId) -> Result<(), Error> {
-    let Some(record) = unmigrated(admin, tenant)? else { return Ok(()) };
-    if let Err(e) = run_steps(admin, &record).boxed().await {
+async fn migrate(handler: &MigrationHandler, tenant: TenantId) -> Result<(), Error> {
+    let Some(record) = unmigrated(handler, tenant)? else { return Ok(()) };
+    if let Err(e) = run_steps(handler, &record).boxed().await {
         if !is_temporary(&e) {
             let message = format!("the migration of this tenant fails, and is retried: {e}");
-            alert(admin, tenant, "migration", &message).await?;
+            alert(handler, tenant, "migration", &message).await?;
         }
         return Err(e);
     }
     let done = Command::NoteMigration(tenant, Feature::Version2.level());
-    admin.services().catalog.propose("node", done).await?;
+    handler.base.services().catalog.propose("node", done).await?;
     tracing::info!(tenant = record.slug, "migrated the data of an earlier release");
     Ok(())
 }
@@ -95,15 +101,15 @@ fn is_temporary(error: &Error) -> bool {
 }
 
 /// Returns a tenant's record, if it exists and awaits its migration.
-fn unmigrated(admin: &AdminService, tenant: TenantId) -> Result<Option<Tenant>, Error> {
-    let record = admin.services().catalog.view().get::<Tenants>(&tenant)?;
+fn unmigrated(handler: &MigrationHandler, tenant: TenantId) -> Result<Option<Tenant>, Error> {
+    let record = handler.base.services().catalog.view().get::<Tenants>(&tenant)?;
     Ok(record.filter(|record| !record.is_migrated()))
 }
 
 /// Fails if another node has finished the migration. A step calls it after reading definitions,
 /// because a user may since have written them for this release.
-fn require_unmigrated(admin: &AdminService, tenant: TenantId) -> Result<(), Error> {
-    match unmigrated(admin, tenant)? {
+fn require_unmigrated(handler: &MigrationHandler, tenant: TenantId) -> Result<(), Error> {
+    match unmigrated(handler, tenant)? {
         Some(_) => Ok(()),
         None => Err(Error::new(ErrorCode::Conflict, "another node has migrated the tenant")),
     }
@@ -112,28 +118,28 @@ fn require_unmigrated(admin: &AdminService, tenant: TenantId) -> Result<(), Erro
 /// Raises an alert with the required change, unless the same one is open.
 /// `subject` names the object, as in `view deals`.
 async fn alert(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     tenant: TenantId,
     subject: &str,
     message: impl Into<Message>,
 ) -> Result<(), Error> {
     let alert = Alert::new(tenant, UPGRADE_INCOMPLETE, subject, message);
     let is_same = |open: &Alert| open.subject == subject && open.message == alert.message;
-    if admin.unresolved(tenant, i64::MIN)?.iter().any(is_same) {
+    if handler.alerts.unresolved(tenant, i64::MIN)?.iter().any(is_same) {
         return Ok(());
     }
-    admin.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
+    handler.base.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
     Ok(())
 }
 
 /// Migrates tenants on their home nodes, and then makes their built-in packs follow the release.
-pub struct MigrationJob(pub AdminService);
+pub struct MigrationJob(pub Arc<MigrationHandler>);
 
 impl MigrationJob {
     /// Migrates all tenants before the node serves. What fails or takes too long is left to the job.
     #[boxed]
     pub async fn run_at_startup(&self) -> Result<(), Error> {
-        let tenants = self.0.services().catalog.tenants()?;
+        let tenants = self.0.base.services().catalog.tenants()?;
         let attempt = |tenant: TenantId| async move {
             if !self.applies(tenant).unwrap_or(false) {
                 return;
@@ -167,7 +173,7 @@ impl TenantJob for MigrationJob {
 
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
         let has_work = unmigrated(&self.0, tenant)?.is_some() || builtin::is_due(&self.0, tenant)?;
-        Ok(has_work && self.0.services().catalog.supports(Feature::Version2)?)
+        Ok(has_work && self.0.base.services().catalog.supports(Feature::Version2)?)
     }
 
     #[boxed]
@@ -175,4 +181,12 @@ impl TenantJob for MigrationJob {
         migrate(&self.0, tenant).await?;
         builtin::follow(&self.0, tenant, last).boxed().await
     }
+}
+
+/// Rewrites what earlier releases stored.
+#[derive(Clone)]
+pub struct MigrationHandler {
+    pub(crate) base: Arc<Base>,
+    pub(crate) packs: Arc<PackHandler>,
+    pub(crate) alerts: Arc<AlertHandler>,
 }

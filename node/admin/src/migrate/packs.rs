@@ -2,55 +2,46 @@
 
 use std::sync::Arc;
 
-use lakewright_actors::packs::tables::plan_for;
-use lakewright_catalog::command::{Command, PinViews};
 use lakewright_catalog::records::Tenant;
-use lakewright_proto::{Error, TenantId, invalid};
+use lakewright_proto::Error;
 use lakewright_query::LoadedPack;
 use lakewright_query::stored_text::{Kind, PlanText};
-use lakewright_server::packs::BUILTIN;
 use lakewright_storage::pack::{Mart, Pack, Settings};
 
+use super::pack_files::{is_written_by_tenant, replace};
 use super::text::{self, Upgraded, for_review, upgrade_text};
-use super::{Stored, alert, builtin, metrics, require_unmigrated};
-use crate::data::packs::new_record;
+use super::{MigrationHandler, Stored, alert, metrics, require_unmigrated};
 use crate::data::packs::settings::Files;
-use crate::service::AdminService;
 
-pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
-    let packs = admin.engine().packs(tenant.id)?;
-    require_unmigrated(admin, tenant.id)?;
+pub(super) async fn run(handler: &MigrationHandler, tenant: &Tenant) -> Result<(), Error> {
+    let packs = handler.base.engine().packs(tenant.id)?;
+    require_unmigrated(handler, tenant.id)?;
     for pack in packs.iter() {
         if !is_written_by_tenant(pack) {
             continue;
         }
         let mut files = pack.files.clone();
         for mart in pack.pack.marts() {
-            Box::pin(rewrite_mart(admin, tenant, pack, mart, &mut files)).await?;
+            Box::pin(rewrite_mart(handler, tenant, pack, mart, &mut files)).await?;
         }
-        Box::pin(metrics::rewrite(admin, tenant, pack, &mut files)).await?;
-        replace(admin, tenant.id, pack, files).await?;
+        Box::pin(metrics::rewrite(handler, tenant, pack, &mut files)).await?;
+        replace(handler, tenant.id, pack, files).await?;
     }
     Ok(())
 }
 
-/// The views have their own step, and an unedited built-in pack must stay so to follow the release.
-pub(super) fn is_written_by_tenant(pack: &LoadedPack) -> bool {
-    pack.pack.name() != PinViews::PACK && !pack.is_builtin(BUILTIN) && !builtin::is_released(pack)
-}
-
 async fn rewrite_mart(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     tenant: &Tenant,
     pack: &Arc<LoadedPack>,
     mart: &Mart,
     files: &mut Files,
 ) -> Result<(), Error> {
-    let session = admin.view_session(tenant.id)?.for_mart(pack, mart)?;
+    let session = handler.base.view_session(tenant.id)?.for_mart(pack, mart)?;
     let packs = session.packs()?;
     let settings = pack.pack.settings();
     let plan = with_settings(session.verbatim(), settings.clone());
-    let catalog = &admin.services().catalog;
+    let catalog = &handler.base.services().catalog;
     let kind = Kind::Mart(pack, mart);
     let stored = Stored { catalog, tenant, packs: &packs, kind, plan: plan.as_ref(), rows: None };
     for (path, content) in files.iter_mut().filter(|(path, _)| !path.ends_with(".yaml")) {
@@ -75,7 +66,7 @@ async fn rewrite_mart(
                 let name = pack.pack.name();
                 let message =
                     format!("{subject} fails until you change {path} in pack {name}: {advice}");
-                alert(admin, tenant.id, &subject, &message).await?;
+                alert(handler, tenant.id, &subject, &message).await?;
                 Some(for_review(&sql, advice))
             }
         };
@@ -112,24 +103,4 @@ fn unquote_settings(sql: &str, settings: &Settings) -> String {
 /// Lets a function plan the results of [`quote_settings`].
 fn with_settings(plan: Box<PlanText>, settings: Settings) -> Box<PlanText> {
     Box::new(move |sql: String| plan(settings.expand_sql(&unquote_settings(&sql, &settings))))
-}
-
-/// Pins other files for a pack that the tenant has written, without checking its marts and metrics.
-pub(super) async fn replace(
-    admin: &AdminService,
-    tenant: TenantId,
-    old: &LoadedPack,
-    files: Files,
-) -> Result<(), Error> {
-    if files == old.files || !is_written_by_tenant(old) {
-        return Ok(());
-    }
-    require_unmigrated(admin, tenant)?;
-    let pack = Pack::parse(&files)
-        .map_err(|faults| invalid(format!("migrated pack {} has {faults}", old.pack.name())))?;
-    let (tables, _) = plan_for(admin.services(), tenant, &pack)?;
-    let record = new_record(&LoadedPack::new(pack, files), tenant);
-    let command = Command::ReplacePack(tenant, old.pack.hash().to_owned(), record, tables);
-    admin.services().catalog.propose("node", command).await?;
-    Ok(())
 }

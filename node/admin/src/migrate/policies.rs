@@ -12,19 +12,18 @@ use lakewright_query::stored_text::Kind;
 use lakewright_query::views::{Views, base};
 
 use super::text::{self, Upgraded, upgrade_expression};
-use super::{Stored, require_unmigrated};
-use crate::service::AdminService;
+use super::{MigrationHandler, Stored, require_unmigrated};
 
 /// Rewrites the policies that have returned from `undeleted`, or else all of an unmigrated tenant.
 pub(super) async fn rewrite(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     tenant: &Tenant,
     undeleted: Option<&AccessRules>,
 ) -> Result<(), Error> {
-    let session = admin.view_session(tenant.id)?;
+    let session = handler.base.view_session(tenant.id)?;
     let before = session.stored_rules()?;
     if undeleted.is_none() {
-        require_unmigrated(admin, tenant.id)?;
+        require_unmigrated(handler, tenant.id)?;
     }
     if before.row_security.is_empty() {
         return Ok(());
@@ -34,7 +33,7 @@ pub(super) async fn rewrite(
     let views = session.views()?;
     let disabled = disabled_marts(&session)?;
     let plan = session.verbatim();
-    let catalog = &admin.services().catalog;
+    let catalog = &handler.base.services().catalog;
     let stored = Stored {
         catalog,
         tenant,
@@ -74,11 +73,11 @@ pub(super) async fn rewrite(
             }
         }
     }
-    replace(admin, tenant.id, &before, after, "migrate row policies").await?;
-    let session = admin.view_session(tenant.id)?;
+    replace(handler, tenant.id, &before, after, "migrate row policies").await?;
+    let session = handler.base.view_session(tenant.id)?;
     let before = session.stored_rules()?;
     let bound = session.review_policies().await?.rules;
-    replace(admin, tenant.id, &before, bound, "bind row policies").await
+    replace(handler, tenant.id, &before, bound, "bind row policies").await
 }
 
 /// Returns the marts whose rows become outdated while their queries await a review.
@@ -112,7 +111,7 @@ async fn upgrade_condition(
 
 /// Stores other rules, unless the stored ones have changed since they were read.
 async fn replace(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     tenant: TenantId,
     before: &AccessRules,
     rules: AccessRules,
@@ -120,7 +119,7 @@ async fn replace(
 ) -> Result<(), Error> {
     if rules != *before {
         let change = GrantCommand::Replace { rules, action: action.to_owned() };
-        admin.services().catalog.propose("node", Command::Grants(tenant, change)).await?;
+        handler.base.services().catalog.propose("node", Command::Grants(tenant, change)).await?;
     }
     Ok(())
 }

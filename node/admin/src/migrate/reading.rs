@@ -9,14 +9,13 @@ use lakewright_proto::{Error, SourceKind};
 use lakewright_sources::files::FilesConfig;
 use serde_json::{Map, Value};
 
-use super::require_unmigrated;
-use crate::ingestion::connector_delete::deleted_at;
-use crate::service::AdminService;
+use super::{MigrationHandler, require_unmigrated};
+use crate::succession::deleted_at;
 
-pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
-    let catalog = &admin.services().catalog;
+pub(super) async fn run(handler: &MigrationHandler, tenant: &Tenant) -> Result<(), Error> {
+    let catalog = &handler.base.services().catalog;
     let connectors = catalog.view().scan::<Connectors>(&tenant.id)?;
-    require_unmigrated(admin, tenant.id)?;
+    require_unmigrated(handler, tenant.id)?;
     for (_, connector) in connectors {
         // A load states the settings of each of its runs.
         let is_folder = connector.kind == SourceKind::Files.name() && !connector.reads_uploads();

@@ -4,15 +4,16 @@
 use lakewright_catalog::records::Tenant;
 use lakewright_proto::{Advise as _, Error, Step};
 
-use crate::service::AdminService;
+use super::MigrationHandler;
 
-pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
-    let names = lakewright_query::sample_connectors(&admin.services().catalog.view(), tenant.id)?;
+pub(super) async fn run(handler: &MigrationHandler, tenant: &Tenant) -> Result<(), Error> {
+    let names =
+        lakewright_query::sample_connectors(&handler.base.services().catalog.view(), tenant.id)?;
     for name in names {
         let message =
             format!("the sample records of connector {name} count in this tenant's totals")
                 .advise("; remove them with `{}`", [Step::DeleteWithRecords.on(&name)]);
-        super::alert(admin, tenant.id, &format!("connector {name}"), message).await?;
+        super::alert(handler, tenant.id, &format!("connector {name}"), message).await?;
     }
     Ok(())
 }

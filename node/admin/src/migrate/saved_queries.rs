@@ -15,19 +15,18 @@ use lakewright_query::stored_text::Kind;
 use lakewright_storage::pack::edit::{self, Value};
 
 use super::text::{self, REVIEW_CALL, Upgraded, for_review, upgrade_expression, upgrade_text};
-use super::{Stored, alert, fragments, packs, require_unmigrated};
-use crate::service::AdminService;
+use super::{MigrationHandler, Stored, alert, fragments, pack_files, require_unmigrated};
 
 /// The console page of a saved query, whose text is in the parameter `q`.
 pub(super) const SQL_PAGE: &str = "/sql?";
 
-pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
-    let catalog = &admin.services().catalog;
-    let session = admin.view_session(tenant.id)?;
+pub(super) async fn run(handler: &MigrationHandler, tenant: &Tenant) -> Result<(), Error> {
+    let catalog = &handler.base.services().catalog;
+    let session = handler.base.view_session(tenant.id)?;
     let pinned = session.packs()?;
     let saved = catalog.view().scan::<Bookmarks>(&tenant.id)?;
     let definitions = lakewright_metrics::for_tenant(&catalog.view(), tenant.id)?;
-    require_unmigrated(admin, tenant.id)?;
+    require_unmigrated(handler, tenant.id)?;
     let plan = session.verbatim();
     let stored = Stored {
         catalog,
@@ -38,13 +37,13 @@ pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Err
         rows: None,
     };
     let mut rewriter = Rewriter { stored, definitions: &definitions, refusals: Vec::new() };
-    for pack in pinned.iter().filter(|pack| packs::is_written_by_tenant(pack)) {
-        Box::pin(rewrite_pack(admin, &mut rewriter, pack)).await?;
+    for pack in pinned.iter().filter(|pack| pack_files::is_written_by_tenant(pack)) {
+        Box::pin(rewrite_pack(handler, &mut rewriter, pack)).await?;
     }
     for (key, bookmark) in saved {
         let address = Box::pin(rewriter.address(&bookmark.address)).await?;
         // Only its owner may see the item's name.
-        rewriter.report(admin, &format!("saved items of user {}", key.1)).await?;
+        rewriter.report(handler, &format!("saved items of user {}", key.1)).await?;
         if address != bookmark.address {
             let converted = Bookmark { address, ..bookmark };
             catalog.propose("node", Command::SetBookmark(key, Some(converted))).await?;
@@ -54,7 +53,7 @@ pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Err
 }
 
 async fn rewrite_pack(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     rewriter: &mut Rewriter<'_>,
     pack: &LoadedPack,
 ) -> Result<(), Error> {
@@ -65,9 +64,9 @@ async fn rewrite_pack(
         };
         let new = rewriter.yaml(old).await?;
         *content = new.into_bytes();
-        rewriter.report(admin, &format!("{path} of pack {}", pack.pack.name())).await?;
+        rewriter.report(handler, &format!("{path} of pack {}", pack.pack.name())).await?;
     }
-    packs::replace(admin, rewriter.stored.tenant.id, pack, files).await
+    pack_files::replace(handler, rewriter.stored.tenant.id, pack, files).await
 }
 
 struct Rewriter<'a> {
@@ -79,13 +78,13 @@ struct Rewriter<'a> {
 
 impl Rewriter<'_> {
     /// Raises an alert for each disabled text.
-    async fn report(&mut self, admin: &AdminService, subject: &str) -> Result<(), Error> {
+    async fn report(&mut self, handler: &MigrationHandler, subject: &str) -> Result<(), Error> {
         for advice in std::mem::take(&mut self.refusals) {
             let message = format!(
                 "a query in {subject} is marked with NEEDS REVIEW or {REVIEW_CALL}, and fails until \
                  it is changed: {advice}"
             );
-            alert(admin, self.stored.tenant.id, subject, &message).await?;
+            alert(handler, self.stored.tenant.id, subject, &message).await?;
         }
         Ok(())
     }

@@ -6,23 +6,22 @@ use lakewright_query::stored_text::Kind;
 use lakewright_query::views::Views;
 
 use super::text::{self, REVIEW_CALL, Upgraded, upgrade_expression};
-use super::{Stored, alert, require_unmigrated, views};
-use crate::service::AdminService;
+use super::{MigrationHandler, Stored, alert, require_unmigrated, views};
 
 /// Rewrites the table with the key `undeleted`, or else all tables of an unmigrated tenant.
 pub(super) async fn rewrite(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     tenant: &Tenant,
     undeleted: Option<&str>,
 ) -> Result<(), Error> {
-    let session = admin.view_session(tenant.id)?;
+    let session = handler.base.view_session(tenant.id)?;
     let packs = session.packs()?;
     let before = session.views()?;
     if undeleted.is_none() {
-        require_unmigrated(admin, tenant.id)?;
+        require_unmigrated(handler, tenant.id)?;
     }
     let plan = session.verbatim();
-    let catalog = &admin.services().catalog;
+    let catalog = &handler.base.services().catalog;
     let mut after = Views::clone(&before);
     let keys: Vec<String> = before.tables().map(|(key, _)| key.clone()).collect();
     for key in keys.iter().filter(|key| undeleted.is_none_or(|only| only == key.as_str())) {
@@ -49,11 +48,11 @@ pub(super) async fn rewrite(
                         "writes to table {key} fail until you replace its default, constraint or \
                          index that calls {REVIEW_CALL}: {advice}"
                     );
-                    alert(admin, tenant.id, &format!("table {key}"), &message).await?;
+                    alert(handler, tenant.id, &format!("table {key}"), &message).await?;
                     *expression = format!("{REVIEW_CALL}({expression})");
                 }
             }
         }
     }
-    views::replace(admin, tenant.id, &before, after).await
+    views::replace(handler, tenant.id, &before, after).await
 }

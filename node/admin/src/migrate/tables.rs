@@ -10,11 +10,11 @@ use lakewright_query::views::{SavedRelation, ViewChange, Views};
 use serde_json::{Value, json};
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::service::AdminService;
+use super::MigrationHandler;
 
 /// Converts a tenant's tables.
-pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
-    let old = admin.views(tenant.id)?;
+pub(super) async fn run(handler: &MigrationHandler, tenant: &Tenant) -> Result<(), Error> {
+    let old = handler.base.views(tenant.id)?;
     let mut new = Views::clone(&old);
     for (key, view) in
         new.all.iter_mut().filter(|(_, view)| view.as_table().is_some_and(SavedTable::has_serials))
@@ -27,7 +27,7 @@ pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Err
     }
     let change = ViewChange::in_place(&old, new);
     let action = "convert the tables of an earlier release".to_owned();
-    admin.pin_views(&"node".into(), tenant.id, &change, action).await
+    handler.packs.pin_views(&"node".into(), tenant.id, &change, action).await
 }
 
 /// Returns a table whose `serial` columns have sequences.

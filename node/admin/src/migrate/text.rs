@@ -1,44 +1,27 @@
 //! Gives a stored query the meaning that it had before version 2.0.
 
-use std::sync::Arc;
-
-use datafusion::logical_expr::LogicalPlan;
 use datafusion::sql::parser::Statement as Parsed;
 use datafusion::sql::sqlparser::ast::{Ident, Query, Select, SelectItem, SetExpr, Statement};
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
+use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{Packs, Tenants};
 use lakewright_catalog::records::{Release, Tenant};
-use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::{Error, ErrorCode, invalid};
-use lakewright_query::LoadedPack;
-use lakewright_query::stored_text::{Kind, PlanText, REVIEW_COMMENT, StoredText};
+use lakewright_proto::{Error, invalid};
+use lakewright_query::stored_text::{Kind, REVIEW_COMMENT, StoredText};
 use lakewright_query::views::SavedView;
 use lakewright_server::packs::BUILTIN;
 
 use super::operands::{self, Rules, Truncation};
+use super::stored::{self, Stored, pack_of, plan};
 use super::types::{Labels, Types, has_real};
-use super::{builtin, fragments, join_keys, mart_days, patterns, quotients, syntax, views};
+use super::{builtin, fragments, join_keys, mart_days, patterns, quotients, syntax};
 
 pub(super) const MANUAL_ADVICE: &str = "it has expressions whose results differ in this version, and cannot \
     be rewritten automatically; compare it with the changelog of version 2.0";
 
 /// No function has this name, so a call disables the expression that it encloses.
 pub(super) const REVIEW_CALL: &str = "needs_review";
-
-/// The place of a stored text.
-#[derive(Clone, Copy)]
-pub(super) struct Stored<'a> {
-    pub catalog: &'a Catalog,
-    pub tenant: &'a Tenant,
-    /// The tenant's pinned packs.
-    pub packs: &'a [Arc<LoadedPack>],
-    pub kind: Kind<'a>,
-    /// Plans a query in that place.
-    pub plan: &'a PlanText,
-    /// The relation that the text reads, if it is one of the [`fragments`].
-    pub rows: Option<&'a str>,
-}
 
 /// What becomes of a stored text.
 pub(super) enum Upgraded<T> {
@@ -170,18 +153,11 @@ fn is_built_model(kind: Kind<'_>) -> bool {
         || matches!(kind, Kind::Table)
 }
 
-fn pack_of(kind: Kind<'_>) -> Option<&LoadedPack> {
-    match kind {
-        Kind::Mart(pack, _) | Kind::Metric(pack) => Some(pack),
-        Kind::View(..) | Kind::Policy | Kind::Query | Kind::Table => None,
-    }
-}
-
 /// Returns how the release that stored a text evaluated it.
 pub(super) fn rules(stored: &Stored<'_>) -> Rules {
     let release = stored.tenant.compatibility.unwrap_or(Release::V0_3);
     let is_before_0_4 = match stored.kind {
-        Kind::View(_, view) => views::is_before_0_4(view),
+        Kind::View(_, view) => stored::is_before_0_4(view),
         Kind::Mart(pack, _) | Kind::Metric(pack) => {
             release < Release::V0_4 && !pack.has_builtin_name(BUILTIN)
         }
@@ -251,18 +227,6 @@ fn upgrade_query<'a>(
             false => Ok(Upgraded::Refused(MANUAL_ADVICE)),
         }
     })
-}
-
-/// Plans a query. Returns `None` if it is invalid.
-pub(super) async fn plan(stored: &Stored<'_>, sql: String) -> Result<Option<LogicalPlan>, Error> {
-    // These are large, and need no types.
-    if pack_of(stored.kind).is_some_and(builtin::is_released) {
-        return Ok(None);
-    }
-    match (stored.plan)(sql).await {
-        Err(e) if e.code == ErrorCode::Unavailable => Err(e),
-        planned => Ok(planned.ok()),
-    }
 }
 
 /// Applies the rewrites that depend on types.

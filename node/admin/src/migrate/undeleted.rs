@@ -6,13 +6,13 @@ use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::DeletedTable;
 use lakewright_proto::Error;
 
-use super::{policies, table_expressions, tables};
-use crate::service::AdminService;
+use super::{MigrationHandler, policies, table_expressions, tables};
 
-impl AdminService {
+impl MigrationHandler {
     /// Converts the definition and the row policies that have returned with a table.
     pub(crate) async fn migrate_undeleted(&self, deleted: &DeletedTable) -> Result<(), Error> {
-        let record = self.services().catalog.view().get::<Tenants>(&deleted.table.tenant_id)?;
+        let record =
+            self.base.services().catalog.view().get::<Tenants>(&deleted.table.tenant_id)?;
         let Some(tenant) = record else { return Ok(()) };
         if deleted.sql.is_some() {
             tables::run(self, &tenant).boxed().await?;

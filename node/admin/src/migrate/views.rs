@@ -5,27 +5,18 @@ use std::collections::BTreeSet;
 use lakewright_catalog::records::Tenant;
 use lakewright_proto::{Error, TenantId};
 use lakewright_query::stored_text::Kind;
-use lakewright_query::views::{SavedView, ViewChange, Views};
+use lakewright_query::views::{ViewChange, Views};
 
 use super::text::{Upgraded, for_review, review_advice, upgrade_text};
-use super::{Stored, alert, require_unmigrated};
-use crate::service::AdminService;
+use super::{MigrationHandler, Stored, alert, require_unmigrated};
 
-/// The key of the views that were created with the expressions of 0.4, 1.0 and 1.1.
-pub const POSTGRES_DIVISION: &str = "postgres_division";
-
-/// Returns whether a view was created with the expressions of 0.3.
-pub(super) fn is_before_0_4(view: &SavedView) -> bool {
-    !view.is_model() && !view.earlier.contains_key(POSTGRES_DIVISION)
-}
-
-pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
-    let session = admin.view_session(tenant.id)?;
+pub(super) async fn run(handler: &MigrationHandler, tenant: &Tenant) -> Result<(), Error> {
+    let session = handler.base.view_session(tenant.id)?;
     let packs = session.packs()?;
     let before = session.views()?;
-    require_unmigrated(admin, tenant.id)?;
+    require_unmigrated(handler, tenant.id)?;
     let plan = session.verbatim();
-    let catalog = &admin.services().catalog;
+    let catalog = &handler.base.services().catalog;
     let mut after = Views::clone(&before);
     for (key, view) in before.views() {
         let kind = Kind::View(key, view);
@@ -48,15 +39,15 @@ pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Err
         let failure = broken.iter().find(|(name, _)| name == key).map(|(_, e)| e.message.as_str());
         if let Some(why) = review_advice(&view.sql).or(failure) {
             let message = format!("view {key} fails until it is replaced: {why}");
-            alert(admin, tenant.id, &format!("view {key}"), &message).await?;
+            alert(handler, tenant.id, &format!("view {key}"), &message).await?;
         }
     }
-    replace(admin, tenant.id, &before, after).await
+    replace(handler, tenant.id, &before, after).await
 }
 
 /// Stores other queries for views, without checking them and without dropping a table.
 pub(super) async fn replace(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     tenant: TenantId,
     before: &Views,
     after: Views,
@@ -66,5 +57,5 @@ pub(super) async fn replace(
     }
     let change = ViewChange::in_place(before, after);
     let action = "migrate views".to_owned();
-    admin.pin_views(&"node".into(), tenant, &change, action).await
+    handler.packs.pin_views(&"node".into(), tenant, &change, action).await
 }

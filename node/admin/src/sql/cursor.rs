@@ -8,7 +8,7 @@ use lakewright_query::QuerySession;
 use serde_json::Value;
 
 use super::Columns;
-use crate::service::AdminService;
+use crate::base::Base;
 
 /// A column of a sort key. Only text may be null, which sorts last.
 #[derive(Clone, Copy)]
@@ -130,7 +130,7 @@ impl<T> Rows<T> {
     }
 }
 
-impl AdminService {
+impl Base {
     /// Reads up to `count` rows of an unsorted query that selects the cursor's columns.
     pub(crate) async fn rows_after<T>(
         &self,
@@ -145,7 +145,7 @@ impl AdminService {
     }
 }
 
-/// Like [`AdminService::rows_after`], in a session that the caller has opened.
+/// Like [`Base::rows_after`], in a session that the caller has opened.
 pub(crate) async fn rows_after<T>(
     session: &QuerySession,
     select: &str,

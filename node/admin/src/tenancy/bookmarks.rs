@@ -1,5 +1,7 @@
 //! Saved charts and queries. Their names and filters can contain data, so only the owner lists them.
 
+use std::sync::Arc;
+
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, Resource, Tagged as _};
@@ -11,8 +13,8 @@ use lakewright_server::auth::Action;
 use tonic::Request;
 
 use crate::access::{Caller, not_found};
+use crate::base::Base;
 use crate::pages::page;
-use crate::service::AdminService;
 
 const MAX_NAME_CHARACTERS: usize = 100;
 pub(super) const MAX_ADDRESS_BYTES: usize = 32 << 10;
@@ -38,16 +40,22 @@ pub(crate) fn new_key(owner: &Caller) -> BookmarkKey {
     (owner.tenant.id, owner.principal.user_id, hex::encode(rand::random::<[u8; 12]>()))
 }
 
-pub(super) fn id_of(key: &BookmarkKey) -> String {
+pub(crate) fn id_of(key: &BookmarkKey) -> String {
     format!("{}-{}", key.1, key.2)
 }
 
-impl AdminService {
+/// Handles the calls on saved items.
+#[derive(Clone)]
+pub(crate) struct BookmarkHandler {
+    pub base: Arc<Base>,
+}
+
+impl BookmarkHandler {
     pub(crate) async fn save_bookmark(
         &self,
         request: Request<pb::SaveBookmarkRequest>,
     ) -> Result<pb::Bookmark, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let r = request.into_inner();
         let new =
             Bookmark { name: r.name.trim().to_owned(), address: r.address, is_pinned: r.pinned };
@@ -58,13 +66,14 @@ impl AdminService {
             _ => new_key(&caller),
         };
         let expected = Resource::Bookmark(key.clone()).at(&r.etag);
-        self.propose_if(
-            &caller.principal,
-            "",
-            expected,
-            Command::SetBookmark(key.clone(), Some(new.clone())),
-        )
-        .await?;
+        self.base
+            .propose_if(
+                &caller.principal,
+                "",
+                expected,
+                Command::SetBookmark(key.clone(), Some(new.clone())),
+            )
+            .await?;
         Ok(describe(&key, new, &caller.principal.email))
     }
 
@@ -72,16 +81,16 @@ impl AdminService {
         &self,
         request: Request<pb::BookmarkRequest>,
     ) -> Result<pb::Bookmark, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let (key, found) = self.question(caller.tenant.id, &request.get_ref().id)?;
-        Ok(describe(&key, found, &self.user(key.0, &key.1.to_string())?.email))
+        Ok(describe(&key, found, &self.base.user(key.0, &key.1.to_string())?.email))
     }
 
     pub(crate) async fn list_bookmarks(
         &self,
         request: Request<pb::ListBookmarksRequest>,
     ) -> Result<pb::ListBookmarksResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let mut all = self.own_bookmarks(&caller)?;
         all.sort_by_cached_key(|(_, bookmark)| bookmark.name.to_lowercase());
         let all =
@@ -96,7 +105,7 @@ impl AdminService {
         &self,
         request: Request<pb::BookmarkRequest>,
     ) -> Result<pb::Bookmark, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let (key, found) = self.question(caller.tenant.id, &request.get_ref().id)?;
         if key.1 != caller.principal.user_id {
             return Err(Error::new(
@@ -104,34 +113,22 @@ impl AdminService {
                 "only its owner can delete a saved item",
             ));
         }
-        self.propose(&caller.principal, "", Command::SetBookmark(key.clone(), None)).await?;
+        self.base.propose(&caller.principal, "", Command::SetBookmark(key.clone(), None)).await?;
         Ok(describe(&key, found, &caller.principal.email))
     }
 
     /// Returns the caller's saved items, except for reports, which have their own calls.
     fn own_bookmarks(&self, caller: &Caller) -> Result<Vec<(BookmarkKey, Bookmark)>, Error> {
         let owner = (caller.tenant.id, caller.principal.user_id);
-        let mut all = self.services().catalog.view().scan::<Bookmarks>(&owner)?;
+        let mut all = self.base.services().catalog.view().scan::<Bookmarks>(&owner)?;
         all.retain(|(_, own)| !Saved::is_address(&own.address));
         Ok(all)
     }
 
     fn question(&self, tenant: TenantId, id: &str) -> Result<(BookmarkKey, Bookmark), Error> {
-        let found = Some(self.bookmark(tenant, id)?);
+        let found = Some(self.base.bookmark(tenant, id)?);
         let found = found.filter(|(_, own)| !Saved::is_address(&own.address));
         found.ok_or_else(|| not_found("the saved item"))
-    }
-
-    pub(super) fn bookmark(
-        &self,
-        tenant: TenantId,
-        id: &str,
-    ) -> Result<(BookmarkKey, Bookmark), Error> {
-        let missing = || not_found("the saved item");
-        let (owner, random) = id.rsplit_once('-').ok_or_else(missing)?;
-        let key: BookmarkKey = (tenant, owner.parse().map_err(|_| missing())?, random.to_owned());
-        let found = self.services().catalog.view().get::<Bookmarks>(&key)?.ok_or_else(missing)?;
-        Ok((key, found))
     }
 }
 

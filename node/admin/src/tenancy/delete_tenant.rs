@@ -7,12 +7,12 @@ use lakewright_catalog::keyspace::{Connectors, Erasures, TenantSlugs, Users};
 use lakewright_catalog::records::{Erasure, Tenant};
 use lakewright_proto::Error;
 
-use crate::delete::DeletionPlan;
-use crate::service::AdminService;
+use super::tenants::TenantHandler;
+use crate::deletion_plan::DeletionPlan;
 
-impl AdminService {
+impl TenantHandler {
     pub(crate) fn plan_tenant_deletion(&self, tenant: &Tenant) -> Result<DeletionPlan, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let users = view.scan::<Users>(&tenant.id).map_err(Error::from)?.len();
         let connectors = view.scan::<Connectors>(&tenant.id).map_err(Error::from)?.len();
         let tables = view.tables(tenant.id).map_err(Error::from)?;
@@ -42,7 +42,7 @@ impl AdminService {
 
     /// Returns the record of a tenant's deletion, or `None` if it exists or never existed.
     pub(super) fn deleted_tenant(&self, name: &str) -> Result<Option<Erasure>, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         if view.get::<TenantSlugs>(&name.to_owned()).map_err(Error::from)?.is_some() {
             return Ok(None);
         }

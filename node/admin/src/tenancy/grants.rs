@@ -1,5 +1,7 @@
 //! Changes and explains a tenant's groups, grants and row policies.
 
+use std::sync::Arc;
+
 use lakewright_api::admin as pb;
 use lakewright_catalog::Rejection;
 use lakewright_catalog::command::{Command, Expected, GrantCommand, Tagged as _};
@@ -11,9 +13,9 @@ use lakewright_server::auth::{Action, allowed};
 use tonic::Request;
 
 use crate::access::Caller;
+use crate::base::Base;
 use crate::convert;
 use crate::pages::page;
-use crate::service::AdminService;
 
 /// Attempts of a change that other changes overtake.
 const MAX_RULE_ATTEMPTS: usize = 50;
@@ -28,12 +30,18 @@ pub(super) fn statements(sql: &str) -> Result<Vec<AccessStatement>, Error> {
         .ok_or_else(|| invalid("expected statements such as GRANT or CREATE POLICY"))
 }
 
-impl AdminService {
+/// Handles the calls on grants, policies and masks.
+#[derive(Clone)]
+pub(crate) struct GrantHandler {
+    pub base: Arc<Base>,
+}
+
+impl GrantHandler {
     pub(crate) async fn change_access(
         &self,
         request: Request<pb::ChangeAccessRequest>,
     ) -> Result<pb::ChangeAccessResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
         let r = request.into_inner();
         let edit = match r.preset {
             Some(pb::AccessPreset { name, users, groups, restore }) => {
@@ -53,7 +61,7 @@ impl AdminService {
         etag: &str,
     ) -> Result<pb::ChangeAccessResponse, Error> {
         for _ in 0..MAX_RULE_ATTEMPTS {
-            let session = self.engine().session(by.tenant.id, None)?;
+            let session = self.base.engine().session(by.tenant.id, None)?;
             let old = session.stored_rules()?;
             // The command checks the revision, so a later change leads back here.
             let current = old.revision.etag();
@@ -75,7 +83,10 @@ impl AdminService {
                 self.revoke_on_deleted(by, &change).await?;
                 let command =
                     GrantCommand::Replace { rules: change.rules.clone(), action: change.action };
-                match self.propose(&by.principal, "", Command::Grants(by.tenant.id, command)).await
+                match self
+                    .base
+                    .propose(&by.principal, "", Command::Grants(by.tenant.id, command))
+                    .await
                 {
                     Err(e) if Rejection::RulesChanged.caused(&e) => continue,
                     result => result?,
@@ -97,15 +108,15 @@ impl AdminService {
         by: &Caller,
         change: &RuleChange,
     ) -> Result<(), Error> {
-        self.writes().revoke_on_deleted(by.tenant.id, &by.principal.email, change).await
+        self.base.writes().revoke_on_deleted(by.tenant.id, &by.principal.email, change).await
     }
 
     pub(crate) async fn list_access_rules(
         &self,
         request: Request<pb::ListAccessRulesRequest>,
     ) -> Result<pb::ListAccessRulesResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
-        let (r, session) = (request.get_ref(), self.engine().session(caller.tenant.id, None)?);
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
+        let (r, session) = (request.get_ref(), self.base.engine().session(caller.tenant.id, None)?);
         let etag = session.stored_rules()?.revision.etag();
         // The statements form a script in which order matters, so all pages are of one revision.
         let (of, token) = r.page_token.split_once('.').unwrap_or((&etag, &r.page_token));
@@ -126,20 +137,20 @@ impl AdminService {
         &self,
         request: Request<pb::GetUserAccessRequest>,
     ) -> Result<pb::UserAccess, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
         let (by, tenant) = (&caller.principal, caller.tenant.id);
         let name =
             Some(&request.get_ref().user).filter(|name| !name.is_empty()).unwrap_or(&by.email);
         if *name != by.email || by.tenant_id != tenant || request.get_ref().all {
-            self.permit(by, Action::ManageAccess, tenant)?;
+            self.base.permit(by, Action::ManageAccess, tenant)?;
         }
-        let user = self.user(tenant, name)?;
+        let user = self.base.user(tenant, name)?;
         let role_for = |action| {
             let role = user.roles.iter().find(|role| allowed(**role, action));
             role.filter(|_| user.status == Status::Active)
                 .map(|role| format!("role {role:?}").to_lowercase())
         };
-        let rights = self.engine().rights(tenant, user.id)?;
+        let rights = self.base.engine().rights(tenant, user.id)?;
         let mut access = pb::UserAccess {
             user: Some(convert::user(&user)),
             groups: rights.groups().map(str::to_owned).collect(),
@@ -156,7 +167,7 @@ impl AdminService {
         if role_for(Action::ReadAudit).is_some() {
             options.hidden = &[];
         }
-        let session = self.engine().open(tenant, options)?;
+        let session = self.base.engine().open(tenant, options)?;
         access.privileges = match session.rights() {
             Some(rights) => session.special_grants(rights)?,
             None => vec![format!("{role}: all rows, raw data and files, without masks")],

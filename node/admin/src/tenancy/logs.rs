@@ -1,5 +1,7 @@
 //! RPCs that search the audit log and the access log.
 
+use std::sync::Arc;
+
 use chrono::DateTime;
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
@@ -9,9 +11,9 @@ use lakewright_proto::{Error, invalid, quote};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use crate::base::Base;
 use crate::convert::time;
 use crate::pages::{limit, position, token_at};
-use crate::service::AdminService;
 use crate::sql::{Columns, Cursor, Sort, equals, filter, rows_after};
 
 /// A page of the audit log ends once its actions have this size.
@@ -48,12 +50,18 @@ fn access_entry(columns: &Columns<'_>, row: usize) -> Result<pb::AccessLogEntry,
     })
 }
 
-impl AdminService {
+/// Handles the calls on logs and running queries.
+#[derive(Clone)]
+pub(crate) struct ActivityHandler {
+    pub base: Arc<Base>,
+}
+
+impl ActivityHandler {
     pub(crate) async fn list_audit(
         &self,
         request: Request<pb::ListAuditRequest>,
     ) -> Result<pb::ListAuditResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadAudit)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadAudit)?;
         let r = request.into_inner();
         let is_whole = caller.principal.is_system_admin && r.tenant.is_empty();
         let tenant = (!is_whole).then_some(caller.tenant.id);
@@ -67,7 +75,7 @@ impl AdminService {
         let mut bytes = 0;
         let mut examined = 0;
         loop {
-            let slice = self.services().catalog.view().audit(tenant, before, slice_size)?;
+            let slice = self.base.services().catalog.view().audit(tenant, before, slice_size)?;
             let is_last = slice.len() < slice_size;
             for entry in slice {
                 before = entry.at.unsigned_abs();
@@ -89,7 +97,7 @@ impl AdminService {
     }
 
     fn audit_message(&self, entry: AuditEntry) -> Result<pb::AuditEntry, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let tenant = entry.tenant.map(|id| view.get::<Tenants>(&id)).transpose()?.flatten();
         Ok(pb::AuditEntry {
             at: Some(time(entry.at)),
@@ -106,9 +114,9 @@ impl AdminService {
         &self,
         request: Request<pb::ListAccessLogRequest>,
     ) -> Result<pb::ListAccessLogResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadAudit)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadAudit)?;
         // Statements name tables and columns, which a system administrator may not see.
-        self.permit(&caller.principal, Action::ReadTables, caller.tenant.id)?;
+        self.base.permit(&caller.principal, Action::ReadTables, caller.tenant.id)?;
         let r = request.into_inner();
         let cursor = Cursor::parse(ACCESS_ORDER, &r.page_token)?;
         let since = r.since.map(|at| {
@@ -124,7 +132,7 @@ impl AdminService {
             since.transpose()?.map(|at| format!("at >= TIMESTAMPTZ '{}'", at.to_rfc3339())),
         ]);
         let sql = format!("SELECT * FROM system.access_log {wanted}");
-        let session = self.engine().session_without(caller.tenant.id, None, &[])?;
+        let session = self.base.engine().session_without(caller.tenant.id, None, &[])?;
         let rows = rows_after(&session, &sql, &cursor, limit(r.page_size), access_entry).await?;
         let (entries, next_page_token) = rows.into_page(cursor);
         Ok(pb::ListAccessLogResponse { entries, next_page_token })

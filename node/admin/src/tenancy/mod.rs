@@ -3,9 +3,9 @@
 pub(crate) mod alert_kinds;
 pub(crate) mod bookmarks;
 pub(crate) mod delete_tenant;
-mod export_data;
+pub(crate) mod export_data;
 pub(crate) mod grants;
-mod logs;
+pub(crate) mod logs;
 mod plans;
 mod queries;
 pub(crate) mod reports;

@@ -10,8 +10,8 @@ use lakewright_proto::{Error, invalid};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use super::tenants::TenantHandler;
 use crate::pages::page;
-use crate::service::AdminService;
 
 pub(super) fn message(name: String, limits: PlanLimits) -> pb::Plan {
     pb::Plan {
@@ -26,12 +26,12 @@ pub(super) fn message(name: String, limits: PlanLimits) -> pb::Plan {
     }
 }
 
-impl AdminService {
+impl TenantHandler {
     /// Returns the plan that a request selects. Only `standard` and `large` need no definition.
     pub(crate) fn chosen_plan(&self, name: &str) -> Result<String, Error> {
         let name = if name.is_empty() { "standard" } else { name }.to_owned();
         if !matches!(name.as_str(), "standard" | "large")
-            && self.services().catalog.view().get::<Plans>(&name)?.is_none()
+            && self.base.services().catalog.view().get::<Plans>(&name)?.is_none()
         {
             return Err(Rejection::PlanMissing.error(&[&name]));
         }
@@ -42,7 +42,7 @@ impl AdminService {
         &self,
         request: Request<pb::SetPlanRequest>,
     ) -> Result<pb::Plan, Error> {
-        let caller = self.caller(&request, "", Action::ManageTenants)?;
+        let caller = self.base.caller(&request, "", Action::ManageTenants)?;
         let r = request.into_inner();
         let plan = r.plan.unwrap_or_default();
         validate_slug("plan name", &plan.name)?;
@@ -68,7 +68,7 @@ impl AdminService {
         };
         let (etag, expected) = (limits.etag(), Resource::Plan(plan.name.clone()).at(&r.etag));
         let command = Command::Usage(UsageCommand::SetPlan(plan.name.clone(), limits));
-        self.propose_if(&caller.principal, &r.request_id, expected, command).await?;
+        self.base.propose_if(&caller.principal, &r.request_id, expected, command).await?;
         Ok(pb::Plan { etag, ..plan })
     }
 
@@ -76,9 +76,9 @@ impl AdminService {
         &self,
         request: Request<pb::ListPlansRequest>,
     ) -> Result<pb::ListPlansResponse, Error> {
-        self.caller(&request, "", Action::ManageTenants)?;
+        self.base.caller(&request, "", Action::ManageTenants)?;
         let r = request.into_inner();
-        let all = self.services().catalog.view().all::<Plans>()?;
+        let all = self.base.services().catalog.view().all::<Plans>()?;
         let all: Vec<pb::Plan> =
             all.into_iter().map(|(name, limits)| message(name, limits)).collect();
         let (plans, next_page_token) =
@@ -90,11 +90,11 @@ impl AdminService {
         &self,
         request: Request<pb::DeletePlanRequest>,
     ) -> Result<pb::DeletePlanResponse, Error> {
-        let caller = self.caller(&request, "", Action::ManageTenants)?;
+        let caller = self.base.caller(&request, "", Action::ManageTenants)?;
         let r = request.into_inner();
         validate_slug("plan name", &r.name)?;
         let command = Command::Usage(UsageCommand::DeletePlan(r.name));
-        self.propose(&caller.principal, &r.request_id, command).await?;
+        self.base.propose(&caller.principal, &r.request_id, command).await?;
         Ok(pb::DeletePlanResponse {})
     }
 }

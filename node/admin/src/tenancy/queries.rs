@@ -6,10 +6,10 @@ use lakewright_query::activity::{self, QueryInfo, Target};
 use lakewright_server::auth::{Action, authorize};
 use tonic::Request;
 
+use super::logs::ActivityHandler;
 use crate::access::Caller;
 use crate::convert::time;
 use crate::pages::page;
-use crate::service::AdminService;
 
 /// Returns the only user whose queries the caller may see and cancel, or `None` for all.
 fn own_queries(Caller { principal, tenant }: &Caller) -> Result<Option<String>, Error> {
@@ -21,14 +21,14 @@ fn own_queries(Caller { principal, tenant }: &Caller) -> Result<Option<String>, 
     }
 }
 
-impl AdminService {
+impl ActivityHandler {
     pub(crate) async fn list_queries(
         &self,
         request: Request<pb::ListQueriesRequest>,
     ) -> Result<pb::ListQueriesResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
         let list = activity::Request::List(own_queries(&caller)?);
-        let found = self.engine().activity().ask(caller.tenant.id, list).await?;
+        let found = self.base.engine().activity().ask(caller.tenant.id, list).await?;
         let message = |q: QueryInfo| pb::RunningQuery {
             id: q.id.to_string(),
             node: q.node,
@@ -55,13 +55,13 @@ impl AdminService {
         &self,
         request: Request<pb::CancelQueryRequest>,
     ) -> Result<pb::CancelQueryResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
         let id: uuid::Uuid =
             request.get_ref().id.parse().map_err(|_| {
                 invalid("invalid query ID").advise("; see `{}`", [Step::ListQueries])
             })?;
         let cancel = activity::Request::Cancel(own_queries(&caller)?, Target::Query(id));
-        let done = self.engine().activity().ask(caller.tenant.id, cancel).await?;
+        let done = self.base.engine().activity().ask(caller.tenant.id, cancel).await?;
         if done.is_cancelled {
             tracing::info!(tenant = caller.tenant.slug, principal = caller.principal.email, %id, "query cancelled");
             return Ok(pb::CancelQueryResponse {});

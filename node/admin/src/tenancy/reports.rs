@@ -17,9 +17,9 @@ use tonic::Request;
 
 use super::bookmarks::{MAX_ADDRESS_BYTES, id_of, new_key};
 use crate::access::{Caller, not_found};
-use crate::answers::{Answers, Subject, off_thread};
+use crate::answers::{Answers, ReportHandler, Subject, off_thread};
+use crate::follow::Responses;
 use crate::pages::page;
-use crate::service::{AdminService, Responses};
 
 /// Where a report is defined.
 pub(crate) enum Source {
@@ -142,8 +142,8 @@ pub(super) fn watchable(answers: &Answers, id: &str) -> Result<Arc<Report>, Erro
     if let Some(report) = of_pack(answers.session(), id)? {
         return Ok(report);
     }
-    let (admin, caller) = answers.asker();
-    let stored = admin.user_reports(caller, false)?.into_iter().find(|stored| stored.id() == id);
+    let (handler, caller) = answers.asker();
+    let stored = handler.user_reports(caller, false)?.into_iter().find(|stored| stored.id() == id);
     Ok(stored.ok_or_else(|| not_found(format_args!("report {id:?}")))?.report)
 }
 
@@ -190,21 +190,21 @@ async fn check_block(session: &QuerySession, block: &Block) -> Result<(), Error>
     }
 }
 
-impl AdminService {
+impl ReportHandler {
     pub(crate) async fn list_reports(
         &self,
         request: Request<pb::ListReportsRequest>,
     ) -> Result<pb::ListReportsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        let (admin, r) = (self.clone(), request.into_inner());
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let (handler, r) = (self.clone(), request.into_inner());
         off_thread(move || {
-            let reader = Reader::new(admin.session_of(&caller, None)?)?;
-            let mut all = admin.listed_reports(&caller, &reader, !r.menu)?;
+            let reader = Reader::new(handler.base.session_of(&caller, None)?)?;
+            let mut all = handler.listed_reports(&caller, &reader, !r.menu)?;
             all.retain(|found| !r.menu || found.report.position.is_some());
             all.sort_by_cached_key(Found::sort_key);
             let (all, next_page_token) = page(all, r.page_size, &r.page_token, Found::sort_key)?;
             let reader = (!r.menu).then_some(&reader);
-            let reports = all.iter().map(|found| admin.report_message(&caller, found, reader));
+            let reports = all.iter().map(|found| handler.report_message(&caller, found, reader));
             let reports = reports.collect::<Result<_, _>>()?;
             Ok(pb::ListReportsResponse { reports, next_page_token })
         })
@@ -215,9 +215,9 @@ impl AdminService {
         &self,
         request: Request<pb::ReportRequest>,
     ) -> Result<pb::Report, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        let (admin, id) = (self.clone(), request.into_inner().id);
-        off_thread(move || admin.whole_report(&caller, &admin.report(&caller, &id)?)).await
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let (handler, id) = (self.clone(), request.into_inner().id);
+        off_thread(move || handler.whole_report(&caller, &handler.report(&caller, &id)?)).await
     }
 
     pub(crate) async fn answer_question(
@@ -253,7 +253,7 @@ impl AdminService {
         caller: &Caller,
         page: Headline,
     ) -> Result<Vec<pb::Report>, Error> {
-        let reader = Reader::new(self.session_of(caller, None)?)?;
+        let reader = Reader::new(self.base.session_of(caller, None)?)?;
         let mut all = self.listed_reports(caller, &reader, false)?;
         all.retain(|found| found.report.blocks.iter().any(|block| block.headline.contains(&page)));
         all.sort_by_cached_key(Found::sort_key);
@@ -264,7 +264,7 @@ impl AdminService {
         &self,
         request: Request<pb::SaveReportRequest>,
     ) -> Result<pb::Report, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let r = request.into_inner();
         let mut report = Report::parse(&r.definition)?;
         report.title = report.title.trim().to_owned();
@@ -277,7 +277,7 @@ impl AdminService {
             id => Some(self.report(&caller, id)?),
         };
         let key = old.as_ref().map_or_else(|| Ok(new_key(&caller)), |old| old.owned(&caller))?;
-        let (new, session) = (bookmark_of(report.clone())?, self.session_of(&caller, None)?);
+        let (new, session) = (bookmark_of(report.clone())?, self.base.session_of(&caller, None)?);
         // A block that has stopped working must not prevent changes to the others.
         let is_kept =
             |block: &Block| old.as_ref().is_some_and(|old| old.report.blocks.contains(block));
@@ -287,13 +287,14 @@ impl AdminService {
                 checked.map_err(|e| Error { message: block.fault(&e.message), ..e })?;
             }
         }
-        let watch = self.services().catalog.view().get::<Watches>(&key)?;
+        let watch = self.base.services().catalog.view().get::<Watches>(&key)?;
         let (by, expected) = (&caller.principal, Resource::Bookmark(key.clone()).at(&r.etag));
-        self.propose_if(by, "", expected, Command::SetBookmark(key.clone(), Some(new.clone())))
+        self.base
+            .propose_if(by, "", expected, Command::SetBookmark(key.clone(), Some(new.clone())))
             .await?;
         // A new address ends a watch, because of its thresholds. A digest has none.
         if let Some(watch) = watch.filter(|watch| watch.webhook.is_some()) {
-            self.propose(by, "", Command::SetWatch(key.clone(), Some(watch))).await?;
+            self.base.propose(by, "", Command::SetWatch(key.clone(), Some(watch))).await?;
         }
         let saved = Found { report: Arc::new(report), source: Source::User(key, new) };
         self.whole_report(&caller, &saved)
@@ -303,13 +304,13 @@ impl AdminService {
         &self,
         request: Request<pb::ReportRequest>,
     ) -> Result<pb::Report, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let found = self.report(&caller, &request.get_ref().id)?;
         let key = found.owned(&caller)?;
         for (watched, _) in self.watched_figures(&caller, &found.id())? {
-            self.propose(&caller.principal, "", Command::SetBookmark(watched, None)).await?;
+            self.base.propose(&caller.principal, "", Command::SetBookmark(watched, None)).await?;
         }
-        self.propose(&caller.principal, "", Command::SetBookmark(key, None)).await?;
+        self.base.propose(&caller.principal, "", Command::SetBookmark(key, None)).await?;
         self.whole_report(&caller, &found)
     }
 
@@ -319,11 +320,11 @@ impl AdminService {
 
     /// Finds a report by its ID, or by a title that only one listed report has.
     pub(super) fn find_report(&self, caller: &Caller, id: &str) -> Result<Option<Found>, Error> {
-        match self.bookmark(caller.tenant.id, id) {
+        match self.base.bookmark(caller.tenant.id, id) {
             Err(e) if e.code == ErrorCode::NotFound => {}
             stored => return Ok(Found::of_user(stored?)),
         }
-        let reader = Reader::new(self.session_of(caller, None)?)?;
+        let reader = Reader::new(self.base.session_of(caller, None)?)?;
         let mut all = of_packs(&reader.packs, &reader.definitions).into_iter();
         if let Some(own) = all.find(|own| own.name == id) {
             return Ok(Some(Found::of_pack(own)));
@@ -338,7 +339,7 @@ impl AdminService {
     }
 
     fn user_reports(&self, caller: &Caller, with_shared: bool) -> Result<Vec<Found>, Error> {
-        let (catalog, user) = (&self.services().catalog, caller.principal.user_id);
+        let (catalog, user) = (&self.base.services().catalog, caller.principal.user_id);
         let mut stored = catalog.view().scan::<Bookmarks>(&(caller.tenant.id, user))?;
         if with_shared {
             catalog.each::<Bookmarks>(&caller.tenant.id, |key, own| {
@@ -366,7 +367,7 @@ impl AdminService {
     }
 
     pub(crate) fn whole_report(&self, caller: &Caller, found: &Found) -> Result<pb::Report, Error> {
-        self.report_message(caller, found, Some(&Reader::new(self.session_of(caller, None)?)?))
+        self.report_message(caller, found, Some(&Reader::new(self.base.session_of(caller, None)?)?))
     }
 
     /// Without a reader, the message has no definition and no gaps.
@@ -385,7 +386,7 @@ impl AdminService {
         match &found.source {
             Source::Pack(own) => message.pack.clone_from(&own.pack),
             Source::User(key, bookmark) => {
-                message.owner = self.user(key.0, &key.1.to_string())?.email;
+                message.owner = self.base.user(key.0, &key.1.to_string())?.email;
                 message.etag = bookmark.etag();
             }
         }
@@ -400,5 +401,18 @@ impl AdminService {
             };
         }
         Ok(message)
+    }
+
+    /// Returns the item and the title of each figure of a report that the caller watches.
+    pub(super) fn watched_figures(
+        &self,
+        caller: &Caller,
+        id: &str,
+    ) -> Result<Vec<(BookmarkKey, String)>, Error> {
+        let figure = |(key, item): (BookmarkKey, Bookmark)| match Saved::parse(&item.address) {
+            Ok(Some(Saved::Figure { report, title })) if report == id => Some((key, title)),
+            _ => None,
+        };
+        Ok(self.base.items_of(caller)?.into_iter().filter_map(figure).collect())
     }
 }

@@ -11,10 +11,9 @@ use lakewright_query::access::TableRules;
 use lakewright_server::auth::Action;
 use tonic::Request;
 
-use super::grants::statements;
+use super::grants::{GrantHandler, statements};
 use crate::access::not_found;
 use crate::pages::page;
-use crate::service::AdminService;
 
 fn policy_message(name: &str, policy: &RowPolicy, users: &[User]) -> pb::TablePolicy {
     let grantees = policy.to.iter().filter_map(|grantee| match grantee {
@@ -48,20 +47,20 @@ fn table_message(table: TableRules, rules: &AccessRules, users: &[User]) -> pb::
     }
 }
 
-impl AdminService {
+impl GrantHandler {
     pub(crate) async fn list_table_rules(
         &self,
         request: Request<pb::ListTableRulesRequest>,
     ) -> Result<pb::ListTableRulesResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
         let r = request.into_inner();
-        let session = self.engine().session(caller.tenant.id, None)?;
+        let session = self.base.engine().session(caller.tenant.id, None)?;
         let rules = session.stored_rules()?;
         let only = Some(r.table.as_str()).filter(|table| !table.is_empty());
         let tables = session.table_rules(&rules, only)?;
         let (tables, next_page_token) =
             page(tables, r.page_size, &r.page_token, |table| table.table.clone())?;
-        let users = users::all(&self.services().catalog.view(), caller.tenant.id)?;
+        let users = users::all(&self.base.services().catalog.view(), caller.tenant.id)?;
         Ok(pb::ListTableRulesResponse {
             tables: tables.into_iter().map(|table| table_message(table, &rules, &users)).collect(),
             groups: rules.groups.keys().cloned().collect(),
@@ -74,9 +73,9 @@ impl AdminService {
         &self,
         request: Request<pb::ListTableReadersRequest>,
     ) -> Result<pb::ListTableReadersResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
         let r = request.into_inner();
-        let session = self.engine().session(caller.tenant.id, None)?;
+        let session = self.base.engine().session(caller.tenant.id, None)?;
         let rules = match r.sql.as_str() {
             "" => session.stored_rules()?,
             sql => session.change_access(&statements(sql)?).await?.rules,
@@ -88,7 +87,7 @@ impl AdminService {
         if session.table_rules(&rules, Some(&r.table))?.is_empty() {
             return Err(not_found(format_args!("table {:?}", r.table)));
         }
-        let users = users::all(&self.services().catalog.view(), caller.tenant.id)?;
+        let users = users::all(&self.base.services().catalog.view(), caller.tenant.id)?;
         let mut readers = Vec::new();
         for (user, rights) in viewers {
             let reading = session.table_reading(&rights, address).await?;

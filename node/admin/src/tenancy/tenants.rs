@@ -1,5 +1,7 @@
 //! Tenant RPCs.
 
+use std::sync::Arc;
+
 use lakewright_actors::runs::system_tables;
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
@@ -13,30 +15,39 @@ use lakewright_server::auth::{Action, Principal};
 use tonic::Request;
 
 use crate::access::{not_found, principal};
+use crate::base::Base;
 use crate::convert;
 use crate::pages::page;
-use crate::service::AdminService;
 
-impl AdminService {
+/// Handles the calls on tenants, their plans and their usage.
+#[derive(Clone)]
+pub(crate) struct TenantHandler {
+    pub base: Arc<Base>,
+}
+
+impl TenantHandler {
     pub(crate) async fn create_tenant(
         &self,
         request: Request<pb::CreateTenantRequest>,
     ) -> Result<pb::Tenant, Error> {
-        let caller = self.caller(&request, "", Action::ManageTenants)?;
+        let caller = self.base.caller(&request, "", Action::ManageTenants)?;
         let r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
         validate_slug("tenant slug", &r.slug)?;
         let id = TenantId::generate();
         let plan = self.chosen_plan(&r.plan_name)?;
         let name = if r.name.is_empty() { r.slug.clone() } else { r.name };
         let mut tenant = Tenant::new(id, r.slug, name, plan, 0);
         // A node of 1.1 cannot decode the field.
-        if !self.services().catalog.supports(Feature::Version2)? {
+        if !self.base.services().catalog.supports(Feature::Version2)? {
             tenant.migrated_to = 0;
         }
-        let created =
-            self.make(&by, Command::CreateTenant { tables: system_tables(id)?, tenant }).await?;
         let created = self
+            .base
+            .make(&by, Command::CreateTenant { tables: system_tables(id)?, tenant })
+            .await?;
+        let created = self
+            .base
             .services()
             .catalog
             .view()
@@ -46,7 +57,7 @@ impl AdminService {
     }
 
     pub(crate) fn tenant_message(&self, tenant: &Tenant) -> Result<pb::Tenant, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let pack = view.scan::<PackPins>(&tenant.id)?.into_iter().map(|(_, hash)| hash).next();
         Ok(convert::tenant(tenant, pack.unwrap_or_default()))
     }
@@ -55,7 +66,7 @@ impl AdminService {
         &self,
         request: Request<pb::GetTenantRequest>,
     ) -> Result<pb::Tenant, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
         self.tenant_message(&caller.tenant)
     }
 
@@ -63,9 +74,9 @@ impl AdminService {
         &self,
         request: Request<pb::GetTenantStorageRequest>,
     ) -> Result<pb::TenantStorage, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
         let counted = lakewright_actors::maintenance::count_storage::count_tenant(
-            self.services(),
+            self.base.services(),
             caller.tenant.id,
         )
         .await;
@@ -88,6 +99,7 @@ impl AdminService {
         let principal = principal(&request)?;
         let r = request.into_inner();
         let mut all: Vec<Tenant> = self
+            .base
             .services()
             .catalog
             .view()
@@ -108,7 +120,8 @@ impl AdminService {
         &self,
         request: Request<pb::UpdateTenantRequest>,
     ) -> Result<pb::Tenant, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTenants)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageTenants)?;
         let r = request.into_inner();
         let plan = (!r.plan_name.is_empty()).then(|| self.chosen_plan(&r.plan_name)).transpose()?;
         let id = caller.tenant.id;
@@ -126,7 +139,8 @@ impl AdminService {
         &self,
         request: Request<pb::SuspendTenantRequest>,
     ) -> Result<pb::Tenant, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTenants)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageTenants)?;
         let r = request.into_inner();
         let status = Some(if r.suspended { Status::Suspended } else { Status::Active });
         let id = caller.tenant.id;
@@ -148,8 +162,9 @@ impl AdminService {
         change: Command,
         id: TenantId,
     ) -> Result<pb::Tenant, Error> {
-        self.propose_if(principal, request, Resource::Tenant(id).at(etag), change).await?;
-        let tenant = self.services().catalog.view().get::<Tenants>(&id).map_err(Error::from)?;
+        self.base.propose_if(principal, request, Resource::Tenant(id).at(etag), change).await?;
+        let tenant =
+            self.base.services().catalog.view().get::<Tenants>(&id).map_err(Error::from)?;
         tenant.map(|t| self.tenant_message(&t)).transpose()?.ok_or_else(|| {
             not_found(format_args!("tenant {id}")).because(reasons::UNKNOWN_TENANT, &[])
         })

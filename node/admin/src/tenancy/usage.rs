@@ -16,8 +16,8 @@ use lakewright_storage::clock::cluster_us;
 use tonic::Request;
 
 use super::plans;
+use super::tenants::TenantHandler;
 use crate::access::{Caller, not_found, principal};
-use crate::service::AdminService;
 use crate::sql::Columns;
 
 /// The months that are kept of a deleted tenant. Those before the last may not be invoiced yet.
@@ -53,7 +53,7 @@ impl Month {
     }
 }
 
-impl AdminService {
+impl TenantHandler {
     pub(crate) async fn get_tenant_usage(
         &self,
         request: Request<pb::GetTenantUsageRequest>,
@@ -67,7 +67,7 @@ impl AdminService {
                 not_found(format_args!("the usage of deleted tenant {name} in {}", month.name()))
             });
         }
-        let tenant = self.caller(&request, name, Action::ReadTenant)?.tenant;
+        let tenant = self.base.caller(&request, name, Action::ReadTenant)?.tenant;
         Box::pin(self.monthly_usage(&tenant, &Month::parse(month)?)).await
     }
 
@@ -77,7 +77,7 @@ impl AdminService {
         month: &Month,
     ) -> Result<pb::TenantUsage, Error> {
         let measured = self.measure(tenant, std::slice::from_ref(month)).await?;
-        let limits = usage::limits(&self.services().catalog.view(), tenant.id)?;
+        let limits = usage::limits(&self.base.services().catalog.view(), tenant.id)?;
         let plan = plans::message(tenant.plan.clone(), limits);
         Ok(message(tenant, plan, measured, month).unwrap_or_default())
     }
@@ -88,7 +88,7 @@ impl AdminService {
         tenant: &Tenant,
         month: &Month,
     ) -> Result<Option<pb::TenantUsage>, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let limits = view.get::<Plans>(&tenant.plan)?.unwrap_or_default();
         let plan = plans::message(tenant.plan.clone(), limits);
         Ok(view.get::<FinalUsages>(&tenant.id)?.and_then(|kept| message(tenant, plan, kept, month)))
@@ -96,7 +96,7 @@ impl AdminService {
 
     /// Stores the usage of a tenant that is about to be deleted.
     pub(crate) async fn keep_usage(&self, caller: &Caller) -> Result<(), Error> {
-        if !self.services().catalog.supports(Feature::Version2)? {
+        if !self.base.services().catalog.supports(Feature::Version2)? {
             return Ok(());
         }
         let months = Vec::from_iter((0..FINAL_MONTHS).map(Month::before_now));
@@ -109,12 +109,12 @@ impl AdminService {
             measured => measured?,
         };
         let command = Command::Fleet(caller.tenant.id, FleetCommand::KeepUsage(measured));
-        self.propose(&caller.principal, "", command).await.map(drop)
+        self.base.propose(&caller.principal, "", command).await.map(drop)
     }
 
     async fn measure(&self, tenant: &Tenant, months: &[Month]) -> Result<FinalUsage, Error> {
         let id = tenant.id;
-        let recent = self.engine().activity().ask(id, activity::Request::Uncounted).await?;
+        let recent = self.base.engine().activity().ask(id, activity::Request::Uncounted).await?;
         let mut measured = self.accesses(id, months, recent)?;
         for month in months {
             let runs = format!(
@@ -122,7 +122,7 @@ impl AdminService {
                  FROM system.runs WHERE replay_of IS NULL AND started_at >= '{}' AND started_at < '{}'",
                 month.0.start, month.0.end
             );
-            let batches = Box::pin(self.rows(tenant, &runs)).await?;
+            let batches = Box::pin(self.base.rows(tenant, &runs)).await?;
             let total = measured.months.entry(month.name()).or_default();
             for batch in batches.iter().filter(|batch| batch.num_rows() > 0) {
                 total.records_ingested = Columns(batch).number("records", 0)? as u64;
@@ -139,7 +139,7 @@ impl AdminService {
         months: &[Month],
         recent: activity::Response,
     ) -> Result<FinalUsage, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let mut counts = Vec::from_iter(usage::access_days(&view, id, None)?);
         for (day, period, kinds) in recent.uncounted {
             if view.get::<AccessPeriods>(&(id, day, period))?.is_none() {

@@ -1,5 +1,7 @@
 //! RPCs for webhooks.
 
+use std::sync::Arc;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use lakewright_actors::alerts::webhooks::{NEVER, check_url, new_secret};
@@ -20,9 +22,10 @@ use tonic::Request;
 
 use super::alert_kinds;
 use crate::access::not_found;
+use crate::base::Base;
 use crate::convert::time;
+use crate::node_info::NodeInfo;
 use crate::pages::page;
-use crate::service::AdminService;
 
 /// Maximum alert kinds per webhook.
 const MAX_KINDS: usize = 64;
@@ -38,7 +41,14 @@ pub(crate) struct Checked {
     secret: String,
 }
 
-impl AdminService {
+/// Handles the calls on webhooks.
+#[derive(Clone)]
+pub(crate) struct WebhookHandler {
+    pub base: Arc<Base>,
+    pub facts: Arc<NodeInfo>,
+}
+
+impl WebhookHandler {
     /// Validates a new webhook. Its kinds must be known, or among those that are `tolerated`.
     pub(crate) fn check_webhook(
         &self,
@@ -48,7 +58,7 @@ impl AdminService {
     ) -> Result<Checked, Error> {
         validate_slug("webhook name", &r.name)?;
         check_sizes(&r.url, &r.kinds)?;
-        let url = check_url(&r.url, self.facts().webhooks.of_tenant(&tenant.slug))?;
+        let url = check_url(&r.url, self.facts.webhooks.of_tenant(&tenant.slug))?;
         let format = format_of(r.format)?;
         let signing_secret = Some(r.signing_secret.as_str()).filter(|secret| !secret.is_empty());
         check_options(format, &r.kinds, &r.api_key, signing_secret)?;
@@ -70,13 +80,14 @@ impl AdminService {
         &self,
         request: Request<pb::CreateWebhookRequest>,
     ) -> Result<pb::CreateWebhookResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
         let r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
         let Checked { url, format, secret } = self.check_webhook(&caller.tenant, &r, &[])?;
         let tenant = caller.tenant.id;
         let sealed =
-            self.seal_for(Purpose::Webhook { tenant, name: &r.name, version: 1 }, &secret)?;
+            self.base.seal_for(Purpose::Webhook { tenant, name: &r.name, version: 1 }, &secret)?;
         let webhook = Webhook {
             url,
             kinds: r.kinds,
@@ -84,7 +95,7 @@ impl AdminService {
             format,
             ..Webhook::named(tenant, &r.name)
         };
-        let first = self.make(&by, Command::CreateWebhook(webhook)).await?;
+        let first = self.base.make(&by, Command::CreateWebhook(webhook)).await?;
         let created = self.webhook(tenant, &r.name)?;
         if first.at != 0 && created.created_at != first.at {
             return Err(not_found(format_args!("webhook {:?} created by this request", r.name)));
@@ -92,7 +103,7 @@ impl AdminService {
         // The secret is stored encrypted for signing, so a retry can return it too.
         let secret = match created.format {
             WebhookFormat::Alerts => {
-                self.services().secrets.open_webhook(tenant, &r.name, &created.secret)?
+                self.base.services().secrets.open_webhook(tenant, &r.name, &created.secret)?
             }
             WebhookFormat::OpenLineage | WebhookFormat::Slack | WebhookFormat::Teams => {
                 String::new()
@@ -105,9 +116,10 @@ impl AdminService {
         &self,
         request: Request<pb::UpdateWebhookRequest>,
     ) -> Result<pb::Webhook, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
         let by = by.expecting(Resource::Webhook(tenant, r.name.clone()).at(&r.etag));
         let old = self.webhook(tenant, &r.name)?;
         let format = r.format.map_or(Ok(old.format), format_of)?;
@@ -118,7 +130,7 @@ impl AdminService {
             return Err(invalid("give either alert kinds or all_kinds"));
         }
         alert_kinds::require_known(&r.kinds, &old.kinds)?;
-        let reach = self.facts().webhooks.of_tenant(&caller.tenant.slug);
+        let reach = self.facts.webhooks.of_tenant(&caller.tenant.slug);
         let url = r.url.as_deref().map(|url| check_url(url, reach)).transpose()?;
         let url = url.map(|url| stored_url(format, url.as_str()));
         let sets_kinds = r.all_kinds || !r.kinds.is_empty() || !format.is_alerts();
@@ -131,7 +143,7 @@ impl AdminService {
             secret: self.next_secret(&old, &r, format, url.as_deref())?.map(|new| (format, new)),
             url,
         };
-        self.make(&by, Command::UpdateWebhook(update)).await?;
+        self.base.make(&by, Command::UpdateWebhook(update)).await?;
         Ok(message(&self.webhook(tenant, &r.name)?))
     }
 
@@ -144,7 +156,7 @@ impl AdminService {
         url: Option<&str>,
     ) -> Result<Option<SealedSecret>, Error> {
         let (tenant, name) = (old.tenant_id, old.name.as_str());
-        let stored = self.services().secrets.open_webhook(tenant, name, &old.secret).ok();
+        let stored = self.base.services().secrets.open_webhook(tenant, name, &old.secret).ok();
         let given = match format {
             WebhookFormat::Alerts => r.signing_secret.as_deref(),
             WebhookFormat::OpenLineage => r.api_key.as_deref(),
@@ -171,12 +183,13 @@ impl AdminService {
             return Ok(None);
         };
         let version = old.secret.version.saturating_add(1);
-        let sealed = self.seal_for(Purpose::Webhook { tenant, name, version }, secret)?;
+        let sealed = self.base.seal_for(Purpose::Webhook { tenant, name, version }, secret)?;
         Ok(Some(SealedSecret { sealed, version }))
     }
 
     fn webhook(&self, tenant: lakewright_proto::TenantId, name: &str) -> Result<Webhook, Error> {
         let found = self
+            .base
             .services()
             .catalog
             .view()
@@ -189,9 +202,10 @@ impl AdminService {
         &self,
         request: Request<pb::ListWebhooksRequest>,
     ) -> Result<pb::ListWebhooksResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
         let r = request.into_inner();
         let all = self
+            .base
             .services()
             .catalog
             .view()
@@ -219,14 +233,16 @@ impl AdminService {
         &self,
         request: Request<pb::DeleteWebhookRequest>,
     ) -> Result<pb::DeleteWebhookResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
         let pb::DeleteWebhookRequest { name, request_id, .. } = request.into_inner();
-        self.propose(
-            &caller.principal,
-            &request_id,
-            Command::DeleteWebhook { tenant: caller.tenant.id, name },
-        )
-        .await?;
+        self.base
+            .propose(
+                &caller.principal,
+                &request_id,
+                Command::DeleteWebhook { tenant: caller.tenant.id, name },
+            )
+            .await?;
         Ok(pb::DeleteWebhookResponse {})
     }
 
@@ -234,10 +250,11 @@ impl AdminService {
         &self,
         request: Request<pb::TestWebhookRequest>,
     ) -> Result<pb::TestWebhookResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
         let webhook = self.webhook(caller.tenant.id, &request.into_inner().name)?;
         let own = Integration::Webhook(webhook.tenant_id, webhook.name.clone());
-        if self.services().catalog.view().site()?.pauses(&own) {
+        if self.base.services().catalog.view().site()?.pauses(&own) {
             return Err(Rejection::PausedInCopy.error(&[&"webhook", &webhook.name]));
         }
         if webhook.retry_at == NEVER {
@@ -253,14 +270,14 @@ impl AdminService {
                 Command::RaiseAlert(Alert::new(caller.tenant.id, WEBHOOK_TEST, webhook.name, text))
             }
             WebhookFormat::OpenLineage => {
-                let fact = match self.services().catalog.supports(Feature::Version2)? {
+                let fact = match self.base.services().catalog.supports(Feature::Version2)? {
                     true => LineageFact::TestOf(webhook.name),
                     false => LineageFact::Test,
                 };
                 Command::NoteLineage(caller.tenant.id, fact)
             }
         };
-        self.propose(&caller.principal, "", command).await?;
+        self.base.propose(&caller.principal, "", command).await?;
         Ok(pb::TestWebhookResponse {})
     }
 }

@@ -69,7 +69,7 @@ pub(super) async fn plan(cx: Context<'_>, files: &mut Files) -> Result<Planned, 
     if cx.prunes || declared + tables.sequences.len() + folders.len() > 0 {
         cx.permit(Action::ReadPacks)?;
     }
-    let old = cx.admin.views(cx.id())?;
+    let old = cx.handler.base.views(cx.id())?;
     if cx.prunes {
         let is_declared =
             |key: &str| views.views.contains_key(key) || tables.tables.contains_key(key);
@@ -81,10 +81,10 @@ pub(super) async fn plan(cx: Context<'_>, files: &mut Files) -> Result<Planned, 
         proposal.packs.extend(step.candidates(cx)?);
     }
     let relations = plan_relations(cx, &mut proposal, &old, views, tables).await?;
-    let mut pinned = cx.admin.engine().packs(cx.id())?;
+    let mut pinned = cx.handler.base.engine().packs(cx.id())?;
     if !packs.is_empty() {
         review(cx, &proposal, &mut packs).await?;
-        pinned = proposal.session(cx.admin.engine())?.packs()?;
+        pinned = proposal.session(cx.handler.base.engine())?.packs()?;
         packs::require_distinct_tables(&pinned, &packs)?;
     }
     let indexes = pinned.iter().flat_map(|loaded| loaded.pack.search());
@@ -92,7 +92,9 @@ pub(super) async fn plan(cx: Context<'_>, files: &mut Files) -> Result<Planned, 
         indexes.filter(|index| index.model.is_some()).map(|index| index.name.clone()).collect();
     let mut outline = Vec::from_iter(packs.iter().flat_map(|step| step.commands(cx)));
     if let Some(change) = &relations.checked {
-        outline.push(cx.admin.writes().outline_declared(cx.id(), &relations.draft, change).await?);
+        outline.push(
+            cx.handler.base.writes().outline_declared(cx.id(), &relations.draft, change).await?,
+        );
     }
     Ok(Planned { proposal, outline, packs, relations, vector_indexes })
 }
@@ -151,17 +153,17 @@ async fn review(cx: Context<'_>, proposal: &Proposal, packs: &mut [PackStep]) ->
     let mut refused = Vec::new();
     for PackStep { candidate, change, .. } in packs.iter_mut() {
         let pb::PlanPackResponse { plan, mut notices, .. } =
-            cx.admin.review(proposal, candidate).await?;
+            cx.handler.packs.review(proposal, candidate).await?;
         let name = candidate.pack.pack.name();
         let own = plan.iter().filter(|entry| entry.action() == pb::PackPlanAction::Refused);
         refused.extend(own.map(|entry| format!("pack {name}: {}: {}", entry.entity, entry.reason)));
         // The files can also change masks, so the access rules report those that stay.
         let of_masks =
-            cx.admin.engine().session(cx.id(), None)?.kept_masks(&candidate.pack.pack)?;
+            cx.handler.base.engine().session(cx.id(), None)?.kept_masks(&candidate.pack.pack)?;
         notices.retain(|notice| !of_masks.contains(notice));
         change.notes.extend(notices);
     }
-    let unstorable = check::unstorable_marts(cx.admin.engine(), proposal).await?;
+    let unstorable = check::unstorable_marts(cx.handler.base.engine(), proposal).await?;
     refused.extend(unstorable.into_iter().map(|(_, e)| e.message));
     require_none(refused)?;
     for step in packs.iter() {
@@ -187,8 +189,8 @@ impl Planned {
     /// Opens an unrestricted session of the tenant as it will be, without rows.
     pub fn session(&self, cx: Context<'_>) -> Result<QuerySession, Error> {
         match self.proposal.is_empty() {
-            true => cx.admin.view_session(self.proposal.tenant),
-            false => self.proposal.session(cx.admin.engine())?.without_restrictions(),
+            true => cx.handler.base.view_session(self.proposal.tenant),
+            false => self.proposal.session(cx.handler.base.engine())?.without_restrictions(),
         }
     }
 
@@ -216,7 +218,7 @@ impl Planned {
                 }
             }
         }
-        let mut broken = cx.admin.policy_conflicts(&self.proposal).await?;
+        let mut broken = cx.handler.packs.policy_conflicts(&self.proposal).await?;
         broken.retain(|entry| kept.contains(&entry.entity));
         let mut refused =
             Vec::from_iter(broken.iter().map(|own| format!("{}: {}", own.entity, own.reason)));
@@ -247,7 +249,12 @@ impl Planned {
     /// Rehearses the commands, and returns the access rules as they follow the new definitions.
     pub fn followed_rules(&self, cx: Context<'_>) -> Result<AccessRules, Error> {
         let commands = self.outline.iter().map(|command| ("the definitions", command));
-        cx.admin.services().catalog.store().rehearse(&cx.caller.tenant, &Vec::from_iter(commands))
+        cx.handler
+            .base
+            .services()
+            .catalog
+            .store()
+            .rehearse(&cx.caller.tenant, &Vec::from_iter(commands))
     }
 
     /// Writes the rows of tables and views, and returns the commands that make all the changes.
@@ -262,7 +269,8 @@ impl Planned {
             true => "update views".to_owned(),
             false => format!("apply configuration to {}", Views::list(&names)),
         };
-        let prepared = cx.admin.writes().prepare_declared(cx.id(), draft, change, action).await;
+        let prepared =
+            cx.handler.base.writes().prepare_declared(cx.id(), draft, change, action).await;
         commands.push(prepared.map_err(|mut e| {
             // The error of a build can have the values of rows in any form.
             if !cx.caller.can(Action::QueryData) {
@@ -278,7 +286,7 @@ impl Planned {
     #[boxed]
     pub async fn try_builds(&self, cx: Context<'_>) -> Result<(), Error> {
         // A tenant that a fleet has yet to create has no rows.
-        let exists = cx.admin.services().catalog.view().get::<Tenants>(&cx.id())?.is_some();
+        let exists = cx.handler.base.services().catalog.view().get::<Tenants>(&cx.id())?.is_some();
         if exists && self.relations.checked.as_ref().is_some_and(|views| !views.builds.is_empty()) {
             self.prepare(cx).await?;
         }
@@ -288,17 +296,17 @@ impl Planned {
     /// Proposes the command that has those of [`Self::prepare`].
     #[boxed]
     pub async fn commit(&self, cx: Context<'_>, command: Command) -> Result<(), Error> {
-        cx.admin.propose(&cx.caller.principal, "", command).await.map(drop)
+        cx.handler.base.propose(&cx.caller.principal, "", command).await.map(drop)
     }
 
     /// Updates what depends on the committed definitions. Background jobs repeat what fails.
     #[boxed]
     pub async fn finish(&self, cx: Context<'_>) {
         for step in &self.packs {
-            cx.admin.after_pin(cx.id(), &step.candidate.pack).await;
+            cx.handler.packs.after_pin(cx.id(), &step.candidate.pack).await;
         }
         if let Some(change) = &self.relations.checked {
-            cx.admin.writes().build_declared(cx.id(), change).await;
+            cx.handler.base.writes().build_declared(cx.id(), change).await;
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::configuration::change::Context;
 
 /// Returns the name of the pack that defines each table, mart, index and metric model.
 fn defining_packs(cx: Context<'_>) -> Result<BTreeMap<String, String>, Error> {
-    let session = cx.admin.engine().session(cx.id(), None)?;
+    let session = cx.handler.base.engine().session(cx.id(), None)?;
     let mut all = BTreeMap::new();
     for loaded in session.packs()?.iter() {
         let tables = crate::data::packs::view_pack::tables_of(&loaded.pack);

@@ -52,8 +52,8 @@ pub(super) struct PackStep {
 
 /// Returns the pinned packs that are configuration. Those of seeds hold the rows of SQL tables.
 fn configured(cx: Context<'_>) -> Result<Vec<Arc<LoadedPack>>, Error> {
-    let views = cx.admin.views(cx.id())?;
-    let (mut packs, seeds) = (cx.admin.engine().packs(cx.id())?.to_vec(), views.seeds());
+    let views = cx.handler.base.views(cx.id())?;
+    let (mut packs, seeds) = (cx.handler.base.engine().packs(cx.id())?.to_vec(), views.seeds());
     packs.retain(|loaded| {
         let is_seed = matches!(loaded.pack.entities(), [only] if seeds.contains(only.table()));
         (loaded.pack.name() != PinViews::PACK || views.is_foreign) && !is_seed
@@ -99,8 +99,8 @@ fn declared_version(
     if omits_settings {
         given.push(pb::PackFile { path: SETTINGS.to_owned(), content: b"{}".to_vec() });
     }
-    let loaded = cx.admin.pack_or_files(tenant, "", given)?;
-    let namesake = cx.admin.pinned_version(tenant, loaded.pack.name())?;
+    let loaded = cx.handler.packs.pack_or_files(tenant, "", given)?;
+    let namesake = cx.handler.packs.pinned_version(tenant, loaded.pack.name())?;
     let mut files = loaded.files.clone();
     files.retain(|(path, _)| !omits_settings || path != SETTINGS);
     let Some(pinned) = former.cloned().or(namesake) else { return parse(files) };
@@ -201,7 +201,8 @@ fn read_folders(
             None => declared_version(cx, &folder, None).map_err(located)?,
         };
         let own = pack.pack.name().to_owned();
-        let is_taken = own == PinViews::PACK || cx.admin.pinned_version(cx.id(), &own)?.is_some();
+        let is_taken =
+            own == PinViews::PACK || cx.handler.packs.pinned_version(cx.id(), &own)?.is_some();
         let declared = Declared { pack, folder: Some(folder), stated, former: None };
         if is_taken && find(&own).is_none() {
             return Err(located(invalid(format!("the name {own} is reserved"))));
@@ -223,7 +224,7 @@ fn match_renamed(
             pinned.iter().filter(|old| old.pack.name() == declared.pack.pack.name());
         namesakes.all(|old| defines_nothing(old)) && !declared.pack.has_builtin_name(BUILTIN)
     };
-    let catalog = &cx.admin.services().catalog;
+    let catalog = &cx.handler.base.services().catalog;
     let mut stored = Vec::new();
     for old in pinned.iter().filter(|old| !old.has_builtin_name(BUILTIN)) {
         let name = old.pack.name().to_owned();
@@ -282,7 +283,7 @@ pub(super) fn plan(
     let folders = wanted.iter().filter_map(|(name, pack)| Some((name, pack.folder.as_ref()?)));
     entered::declare(cx, folders);
     let mut kept = Vec::new();
-    for old in cx.admin.engine().packs(cx.id())?.iter() {
+    for old in cx.handler.base.engine().packs(cx.id())?.iter() {
         let name = old.pack.name();
         let mut formers = wanted.values().filter_map(|declared| declared.former.as_ref());
         if wanted.contains_key(name) || formers.any(|former| former.pack.name() == name) {
@@ -319,7 +320,8 @@ pub(super) fn plan(
         change.notes.extend(former_name.as_ref().map(|old| format!("pack {old} is renamed")));
         let pack = adapted(&pack, &all)?;
         let renamings = tables.renamings(&pack, &stated)?;
-        let (specs, entities) = plan_renamed(cx.admin.services(), cx.id(), &pack.pack, &renamings)?;
+        let (specs, entities) =
+            plan_renamed(cx.handler.base.services(), cx.id(), &pack.pack, &renamings)?;
         let candidate = Arc::new(Candidate { pack, tables: specs, entities, former_name });
         let upload_renames = uploads::renames(cx, &candidate)?;
         steps.push(PackStep {
@@ -364,7 +366,7 @@ impl PackStep {
     pub fn candidates(&self, cx: Context<'_>) -> Result<Vec<Arc<Candidate>>, Error> {
         let mut all = Vec::new();
         if let Some(name) = &self.candidate.former_name {
-            all.push(Candidate::new(cx.admin.services(), cx.id(), &emptied(name)?)?);
+            all.push(Candidate::new(cx.handler.base.services(), cx.id(), &emptied(name)?)?);
         }
         all.push(Arc::clone(&self.candidate));
         Ok(all)

@@ -17,7 +17,7 @@ pub(super) const TABLE: &str = "table";
 pub(super) const SEQUENCE: &str = "sequence";
 
 pub(super) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
-    let views = cx.admin.views(cx.id())?;
+    let views = cx.handler.base.views(cx.id())?;
     for (key, table) in views.declared_tables() {
         files.put_yaml(&format!("{FOLDER}/{key}.yaml"), &table)?;
     }
@@ -73,7 +73,7 @@ pub(super) async fn plan(
     cx.permit(Action::ManagePacks)?;
     let by = author(cx);
     let shows_data = cx.caller.can(Action::QueryData);
-    cx.admin.writes().declare_tables(cx.id(), old, &wanted, &by, shows_data).await
+    cx.handler.base.writes().declare_tables(cx.id(), old, &wanted, &by, shows_data).await
 }
 
 /// Describes the changes. Those of an existing table list the statements that make them.

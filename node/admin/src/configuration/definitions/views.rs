@@ -35,7 +35,7 @@ pub(super) fn author(cx: Context<'_>) -> Author {
 pub(super) async fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     // The export must not depend on who asks for it.
     let by = Author { hidden: Vec::new(), ..author(cx) };
-    let declared = cx.admin.view_session(cx.id())?.view_declarations(&by).await?;
+    let declared = cx.handler.base.view_session(cx.id())?.view_declarations(&by).await?;
     for (key, view) in &declared.views {
         files.put_yaml(&format!("{FOLDER}/{key}.yaml"), view)?;
     }
@@ -98,7 +98,7 @@ async fn round(
         require_none(refused)?;
         return Ok(Round { change: None, is_last: true });
     }
-    cx.admin.writes().require_views_allowed(cx.id(), &new)?;
+    cx.handler.base.writes().require_views_allowed(cx.id(), &new)?;
     match session.check_views(old, new).await {
         Ok(change) => Ok(Round { change: Some(change), is_last }),
         // A view that has failed may be the cause.
@@ -136,7 +136,7 @@ pub(super) async fn plan(
 ) -> Result<Option<ViewChange>, Error> {
     let (mut whole, mut waiting) = (None::<ViewChange>, usize::MAX);
     loop {
-        let session = proposal.session(cx.admin.engine())?.without_restrictions()?;
+        let session = proposal.session(cx.handler.base.engine())?.without_restrictions()?;
         let states = (whole.as_ref().map_or(old, |whole| &whole.views), views.clone());
         let Round { change, is_last } = round(cx, &session, states, wanted, &mut waiting).await?;
         if let Some(change) = change {

@@ -8,6 +8,7 @@ mod rollout;
 mod status;
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use lakewright_actors::services::in_progress::Work;
 use lakewright_api::admin as pb;
@@ -20,8 +21,12 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
-use super::{client_of, lock};
-use crate::service::{AdminService, Responses};
+use super::{ConfigurationHandler, client_of, lock};
+use crate::base::Base;
+use crate::data::marts::MartHandler;
+use crate::follow::Responses;
+use crate::ingestion::alerts::AlertHandler;
+use crate::tenancy::tenants::TenantHandler;
 
 const MAX_TENANTS: usize = 10_000;
 /// As much as a request for one tenant can hold.
@@ -31,7 +36,7 @@ const MAX_NAMED_TENANTS: usize = 10;
 
 /// One call of `ApplyFleet`.
 struct Fleet {
-    admin: AdminService,
+    handler: FleetHandler,
     principal: Principal,
     client: Client,
     /// Its tenants are in the order of their waves.
@@ -71,12 +76,22 @@ fn named(slugs: &[&str]) -> String {
     }
 }
 
-impl AdminService {
+/// Handles the calls on the configuration of all tenants.
+#[derive(Clone)]
+pub(crate) struct FleetHandler {
+    pub base: Arc<Base>,
+    pub tenants: Arc<TenantHandler>,
+    pub marts: Arc<MartHandler>,
+    pub alerts: Arc<AlertHandler>,
+    pub configuration: Arc<ConfigurationHandler>,
+}
+
+impl FleetHandler {
     pub(crate) async fn apply_fleet(
         &self,
         request: Request<pb::ApplyFleetRequest>,
     ) -> Result<Responses<pb::FleetProgress>, Error> {
-        let principal = self.caller(&request, "", Action::ReadTenant)?.principal;
+        let principal = self.base.caller(&request, "", Action::ReadTenant)?.principal;
         let client = client_of(&request);
         let mut request = request.into_inner();
         validate(&request)?;
@@ -86,8 +101,8 @@ impl AdminService {
         request.tenants.sort_by_key(|tenant| (tenant.wave == 0, tenant.wave));
         // All messages fit, so that a slow reader cannot keep the lock.
         let (updates, responses) = mpsc::channel(2 * request.tenants.len() + 1);
-        let fleet = Fleet { admin: self.clone(), principal, client, request, updates };
-        let busy = self.services().in_progress.begin(Work::Request);
+        let fleet = Fleet { handler: self.clone(), principal, client, request, updates };
+        let busy = self.base.services().in_progress.begin(Work::Request);
         // A client that disconnects must not leave half of a tenant's changes.
         tokio::spawn(async move {
             let last = Box::pin(fleet.run_exclusively()).await;
@@ -109,7 +124,7 @@ impl Fleet {
         if self.request.validate_only || !self.principal.is_of_system {
             return work.await;
         }
-        let catalog = &self.admin.services().catalog;
+        let catalog = &self.handler.base.services().catalog;
         Box::pin(lock::holding(catalog, self.principal.tenant_id, work)).await
     }
 
@@ -165,7 +180,8 @@ impl Fleet {
 
     /// Fails if the caller has disconnected or the node is stopping.
     fn require_wanted(&self) -> Result<(), Error> {
-        match self.updates.is_closed() || self.admin.services().stop_fetching.is_cancelled() {
+        match self.updates.is_closed() || self.handler.base.services().stop_fetching.is_cancelled()
+        {
             true => Err(Error::new(
                 ErrorCode::Cancelled,
                 "the call was interrupted between two tenants; repeat it to continue",

@@ -77,9 +77,9 @@ impl Fleet {
     /// Returns a tenant's record, or `None` if the caller could create it.
     pub(super) fn stored(&self, tenant: &pb::FleetTenant) -> Result<Option<Tenant>, Error> {
         if !self.principal.sees_all_tenants() {
-            return self.admin.tenant(&self.principal, &tenant.slug).map(Some);
+            return self.handler.base.tenant(&self.principal, &tenant.slug).map(Some);
         }
-        Ok(self.admin.services().catalog.view().tenant_by_slug(&tenant.slug)?)
+        Ok(self.handler.base.services().catalog.view().tenant_by_slug(&tenant.slug)?)
     }
 
     /// Returns whether a rollout of these files has built the tenant's marts. Otherwise, the next
@@ -87,7 +87,7 @@ impl Fleet {
     fn is_built(&self, tenant: &pb::FleetTenant, stored: Option<Tenant>) -> Result<bool, Error> {
         let Some(stored) = stored else { return Ok(false) };
         let source = drift::source(&self.request_for(tenant));
-        let applied = drift::applied(&self.admin, stored.id)?;
+        let applied = drift::applied(&self.handler.base, stored.id)?;
         Ok(applied.is_some_and(|applied| applied.is_built && applied.source == source))
     }
 
@@ -101,7 +101,7 @@ impl Fleet {
         let mut wanted = match stored {
             Some(stored) => stored.clone(),
             None => {
-                let plan = self.admin.chosen_plan("")?;
+                let plan = self.handler.tenants.chosen_plan("")?;
                 Tenant::new(TenantId::generate(), slug.clone(), slug.clone(), plan, 0)
             }
         };
@@ -109,7 +109,7 @@ impl Fleet {
             wanted.name.clone_from(&tenant.name);
         }
         if !tenant.plan_name.is_empty() && tenant.plan_name != wanted.plan {
-            wanted.plan = self.admin.chosen_plan(&tenant.plan_name)?;
+            wanted.plan = self.handler.tenants.chosen_plan(&tenant.plan_name)?;
         }
         let before = stored.map(|stored| describe(&stored.name, &stored.plan)).transpose()?;
         let after = describe(&wanted.name, &wanted.plan)?;
@@ -127,7 +127,7 @@ impl Fleet {
         stored: Option<&Tenant>,
     ) -> Result<pb::ApplyConfigurationResponse, Error> {
         let (wanted, change) = self.wanted(tenant, stored)?;
-        let planned_tenants = self.admin.services().catalog.planned_tenants();
+        let planned_tenants = self.handler.base.services().catalog.planned_tenants();
         let _planned = stored.is_none().then(|| planned_tenants.add(wanted.clone()));
         let request = pb::ApplyConfigurationRequest {
             validate_only: true,
@@ -137,7 +137,8 @@ impl Fleet {
             ..self.request_for(tenant)
         };
         let caller = Caller { principal: self.principal.clone(), tenant: wanted };
-        let mut plan = self.admin.configure_for(caller, self.client, request).await?;
+        let mut plan =
+            self.handler.configuration.configure_for(caller, self.client, request).await?;
         if stored.is_none() {
             // It depends on the ID, which is provisional.
             plan.fingerprint.clear();

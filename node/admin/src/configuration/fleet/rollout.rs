@@ -21,7 +21,7 @@ type Applied = Result<pb::ApplyConfigurationResponse, Error>;
 
 impl Fleet {
     pub(super) async fn roll_out(&self, steps: Vec<Step>) -> Result<(), Error> {
-        self.admin.services().catalog.require(Feature::Version2)?;
+        self.handler.base.services().catalog.require(Feature::Version2)?;
         let mut waves: Vec<Vec<Step>> = Vec::new();
         for step in steps {
             let wave = self.tenant_of(&step).wave;
@@ -93,7 +93,8 @@ impl Fleet {
         }
         let source = drift::source(&request);
         let caller = || Caller { principal: self.principal.clone(), tenant: wanted.clone() };
-        let mut applied = self.admin.configure_for(caller(), self.client, request).await?;
+        let mut applied =
+            self.handler.configuration.configure_for(caller(), self.client, request).await?;
         Box::pin(self.build_marts(&caller(), source)).await?;
         applied.changes.splice(0..0, change);
         Ok(applied)
@@ -117,7 +118,10 @@ impl Fleet {
                 plan_name: wanted.plan.clone(),
                 ..Default::default()
             };
-            self.admin.create_tenant(self.configuring(self.principal.tenant_id, message)).await?
+            self.handler
+                .tenants
+                .create_tenant(self.configuring(self.principal.tenant_id, message))
+                .await?
         } else {
             let message = pb::UpdateTenantRequest {
                 tenant: wanted.id.to_string(),
@@ -125,7 +129,7 @@ impl Fleet {
                 plan_name: wanted.plan.clone(),
                 ..Default::default()
             };
-            self.admin.update_tenant(self.configuring(wanted.id, message)).await?
+            self.handler.tenants.update_tenant(self.configuring(wanted.id, message)).await?
         };
         written.id.parse()
     }
@@ -133,9 +137,9 @@ impl Fleet {
     /// Builds the declared marts. Those of a tenant's own users must not stop a rollout.
     async fn build_marts(&self, caller: &Caller, source: String) -> Result<(), Error> {
         let tenant = caller.tenant.id;
-        let declared = drift::applied(&self.admin, tenant)?.unwrap_or_default().resources;
+        let declared = drift::applied(&self.handler.base, tenant)?.unwrap_or_default().resources;
         let mut marts: Vec<(Layer, String)> = Vec::new();
-        for (loaded, mart) in self.admin.engine().session(tenant, None)?.marts()? {
+        for (loaded, mart) in self.handler.base.engine().session(tenant, None)?.marts()? {
             if declared.contains_key(&drift::pack_name(loaded.pack.name()))
                 || declared.contains_key(&drift::view_name(&mart.name))
             {
@@ -143,7 +147,8 @@ impl Fleet {
             }
         }
         if !marts.is_empty()
-            && let Some((mart, mut e)) = self.admin.make_current(tenant, marts).await?.pop_first()
+            && let Some((mart, mut e)) =
+                self.handler.marts.make_current(tenant, marts).await?.pop_first()
         {
             caller.withhold(&mut e.message);
             let message =
@@ -151,6 +156,6 @@ impl Fleet {
             return Err(Error::new(ErrorCode::Unmet, message));
         }
         let built = Command::Fleet(tenant, FleetCommand::NoteBuilt(source));
-        self.admin.propose(&self.principal, "", built).await.map(drop)
+        self.handler.base.propose(&self.principal, "", built).await.map(drop)
     }
 }

@@ -10,10 +10,10 @@ use lakewright_query::activity::Client;
 use lakewright_server::auth::{Action, Principal};
 use tonic::Request;
 
+use super::FleetHandler;
 use crate::access::Caller;
 use crate::configuration::{client_of, drift};
 use crate::pages::page;
-use crate::service::AdminService;
 use crate::tenancy::usage::Month;
 
 /// A tenant, and the time of its deletion.
@@ -22,12 +22,12 @@ struct Member {
     deleted_at: Option<i64>,
 }
 
-impl AdminService {
+impl FleetHandler {
     pub(crate) async fn list_fleet(
         &self,
         request: Request<pb::ListFleetRequest>,
     ) -> Result<pb::ListFleetResponse, Error> {
-        let caller = self.caller(&request, "", Action::MonitorTenant)?;
+        let caller = self.base.caller(&request, "", Action::MonitorTenant)?;
         let client = client_of(&request);
         let r = request.into_inner();
         let month = Month::parse(&r.month)?;
@@ -38,12 +38,12 @@ impl AdminService {
         for Member { tenant, deleted_at } in members {
             tokio::task::yield_now().await;
             let mut status = pb::FleetStatus {
-                tenant: Some(self.tenant_message(&tenant)?),
+                tenant: Some(self.tenants.tenant_message(&tenant)?),
                 deleted_at: deleted_at.map(time),
                 ..Default::default()
             };
             if deleted_at.is_some() {
-                status.usage = self.final_usage(&tenant, &month)?;
+                status.usage = self.tenants.final_usage(&tenant, &month)?;
             } else {
                 let read = self.read_status(&caller.principal, client, tenant, &month, &mut status);
                 // One damaged tenant must not hide the others.
@@ -60,7 +60,7 @@ impl AdminService {
         if !caller.principal.sees_all_tenants() {
             return Ok(vec![Member { tenant: caller.tenant.clone(), deleted_at: None }]);
         }
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let mut all = Vec::new();
         for (_, tenant) in view.all::<Tenants>()? {
             if tenant.id != caller.tenant.id {
@@ -83,11 +83,11 @@ impl AdminService {
     ) -> Result<(), Error> {
         let id = tenant.id;
         self.read_health(id, status)?;
-        status.usage = Some(Box::pin(self.monthly_usage(&tenant, month)).await?);
+        status.usage = Some(Box::pin(self.tenants.monthly_usage(&tenant, month)).await?);
         let caller = Caller { principal: principal.clone(), tenant };
-        let exported = drift::export(self, &caller, client).await?;
+        let exported = drift::export(&self.configuration, &caller, client).await?;
         status.packs = drift::pack_versions(&exported);
-        if let Some(applied) = drift::applied(self, id)? {
+        if let Some(applied) = drift::applied(&self.base, id)? {
             status.applied_at = Some(time(applied.applied_at));
             status.drift = drift::changed(&applied, exported)?;
         }
@@ -95,7 +95,7 @@ impl AdminService {
     }
 
     fn read_health(&self, tenant: TenantId, status: &mut pb::FleetStatus) -> Result<(), Error> {
-        let catalog = &self.services().catalog;
+        let catalog = &self.base.services().catalog;
         let arrivals = catalog.view().scan::<TableFreshness>(&tenant)?;
         status.last_record_at = arrivals.iter().map(|(_, arrival)| arrival.at).max().map(time);
         let conditions = catalog.view().scan::<Conditions>(&tenant)?;
@@ -108,7 +108,7 @@ impl AdminService {
                 status.failing_connectors.push(connector.name);
             }
         }
-        for alert in self.unresolved(tenant, i64::MAX)? {
+        for alert in self.alerts.unresolved(tenant, i64::MAX)? {
             match alert.kind.as_str() {
                 "mart_failed" => status.failing_marts.push(alert.subject),
                 "rebuild_failed" => status.stale_tables.push(alert.subject),

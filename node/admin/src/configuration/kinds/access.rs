@@ -23,7 +23,7 @@ const EXTERNAL: &str = "access/external.yaml";
 const KINDS: [&str; 4] = ["group", "grants", "policies", "masks"];
 
 fn current(cx: Context<'_>) -> Result<QuerySession, Error> {
-    cx.admin.engine().session(cx.id(), None)
+    cx.handler.base.engine().session(cx.id(), None)
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
@@ -71,7 +71,7 @@ fn spare_left_tables(cx: Context<'_>, stored: &AccessDocument) -> Result<(), Err
     let [_, _, policies, masks] = KINDS;
     for title in &stored.external {
         let Some(name) = title.strip_prefix("silver.") else { continue };
-        let view = cx.admin.services().catalog.view();
+        let view = cx.handler.base.services().catalog.view();
         let table = view.table_by_name(cx.id(), Layer::Silver, name)?;
         if table.is_some_and(|table| table.rows > 0 || table.files > 0) {
             cx.ownership.spare(policies, title, "its table");
@@ -165,7 +165,7 @@ fn kept_masks(
 fn note_renames(cx: Context<'_>, definitions: &definitions::Planned) -> Result<(), Error> {
     let plans = definitions.proposal.packs.iter().flat_map(|candidate| &candidate.entities);
     for rename in plans.filter_map(|plan| plan.rename.as_ref()) {
-        let table = cx.admin.services().catalog.view().table(rename.table)?;
+        let table = cx.handler.base.services().catalog.view().table(rename.table)?;
         let [old, new] = [&table.name, &rename.name].map(|name| format!("silver.{name}"));
         let [_, _, policies, masks] = KINDS;
         cx.ownership.rename(policies, &old, &new);

@@ -122,7 +122,7 @@ pub(super) async fn remember(
     id: ConnectorId,
     applied: &[Resolved],
 ) -> Result<(), Error> {
-    let catalog = &cx.admin.services().catalog;
+    let catalog = &cx.handler.base.services().catalog;
     for own in applied.iter().filter(|own| [TAP_SETTINGS, REFRESH_TOKEN].contains(&own.field)) {
         let Some((value, stored)) = own.value.as_ref().zip(secrets::stored(cx, id, own.field)?)
         else {
@@ -130,7 +130,7 @@ pub(super) async fn remember(
         };
         let key = (cx.id(), id, digest_field(own.field));
         let old = catalog.view().get::<Secrets>(&key)?;
-        let new = Some(cx.admin.seal(key.0, id, &key.2, stored.version, &digest(value))?);
+        let new = Some(cx.handler.base.seal(key.0, id, &key.2, stored.version, &digest(value))?);
         catalog.propose("node", Command::SwapSecret(SwapSecret { key, old, new })).await?;
     }
     Ok(())

@@ -22,8 +22,8 @@ use crate::configuration::files::{Files, within};
 use crate::configuration::renames::RenamedFrom;
 use crate::configuration::secrets::{self, Reference};
 use crate::convert;
-use crate::ingestion::connector_delete::deleted_at;
 use crate::ingestion::connectors::check_name;
+use crate::succession::deleted_at;
 
 const FILE: &str = "connectors.yaml";
 const KIND: &str = "connector";
@@ -43,7 +43,7 @@ struct Source {
 }
 
 pub(super) fn read(cx: Context<'_>) -> Result<BTreeMap<String, Connector>, Error> {
-    let all = cx.admin.services().catalog.view().scan::<Connectors>(&cx.id())?.into_iter();
+    let all = cx.handler.base.services().catalog.view().scan::<Connectors>(&cx.id())?.into_iter();
     let live = all.filter(|(_, own)| deleted_at(own).is_none());
     Ok(live.map(|(_, own)| (own.name.clone(), own)).collect())
 }
@@ -54,7 +54,7 @@ fn reference(name: &str, field: &str) -> Reference {
 
 fn describe(cx: Context<'_>, own: &Connector) -> Result<Source, Error> {
     let mut config: Map<String, Value> = serde_json::from_str(&own.config_json).unwrap_or_default();
-    for field in cx.admin.kind(&own.kind)?.secret_keys() {
+    for field in cx.handler.connectors.kind(&own.kind)?.secret_keys() {
         if config.remove(*field).is_some() || secrets::stored(cx, own.id, field)?.is_some() {
             config.insert((*field).to_owned(), json!(reference(&own.name, field)));
         }
@@ -113,7 +113,7 @@ pub(crate) async fn plan<'a>(
         let change = Change::of(KIND, name, [Some(&describe(cx, own)?), None], notes)?;
         let (tenant, connector) = (cx.tenant(), own.id.to_string());
         let r = pb::DeleteConnectorRequest { tenant, connector, ..Default::default() };
-        steps.add(phase, change, cx.admin.delete_connector(cx.request(r)));
+        steps.add(phase, change, cx.handler.connectors.delete_connector(cx.request(r)));
         if needs_room {
             steps.rehearse(Command::DeleteConnector { tenant: cx.id(), connector: own.id });
         }
@@ -152,7 +152,7 @@ fn has_room(
     let new = declared.iter().filter(|(name, _)| !stored.contains_key(*name));
     let commands = Vec::from_iter(new.map(|(name, source)| creation(cx, name, &source.kind)));
     let titled = Vec::from_iter(commands.iter().map(|command| (KIND, command)));
-    cx.admin.services().catalog.store().rehearse(&cx.caller.tenant, &titled).is_ok()
+    cx.handler.base.services().catalog.store().rehearse(&cx.caller.tenant, &titled).is_ok()
 }
 
 /// Renames the connectors that the files have under other names, also in `stored`. Returns the new
@@ -192,7 +192,7 @@ fn plan_renames<'a>(
             renamed.insert(old.name.clone(), name.clone());
             stored.insert(name.clone(), Connector { name: name.clone(), ..old });
         }
-        let rename = cx.admin.propose(&cx.caller.principal, "", command.clone());
+        let rename = cx.handler.base.propose(&cx.caller.principal, "", command.clone());
         steps.add(Phase::Before, change, rename);
         steps.rehearse(command);
     }
@@ -235,8 +235,10 @@ async fn plan_one<'a>(
     mut new: Source,
     steps: &mut Steps<'a>,
 ) -> Result<(), Error> {
-    let (kind, before) =
-        (cx.admin.kind(&new.kind)?, old.as_ref().map(|own| describe(cx, own)).transpose()?);
+    let (kind, before) = (
+        cx.handler.connectors.kind(&new.kind)?,
+        old.as_ref().map(|own| describe(cx, own)).transpose()?,
+    );
     match &before {
         Some(before) if before.kind != new.kind => {
             return Err(invalid(format!(
@@ -257,7 +259,7 @@ async fn plan_one<'a>(
         return Err(invalid(format!("{key} is not stored as a secret; use a variable")));
     }
     let mut config = Value::Object(new.config);
-    cx.admin.default_row_keys(cx.id(), kind.name(), &mut config)?;
+    cx.handler.connectors.default_row_keys(cx.id(), kind.name(), &mut config)?;
     new.config = config.as_object().cloned().unwrap_or_default();
     let mut notes = Vec::new();
     for Resolved { field, value, is_changed, .. } in &resolved {
@@ -287,12 +289,15 @@ async fn plan_one<'a>(
                     (config[*field], whole[*field]) = (Value::Null, Value::Null);
                 }
             }
-            cx.admin.keep_secrets(&**kind, old, &mut whole, false)?;
+            cx.handler.connectors.keep_secrets(&**kind, old, &mut whole, false)?;
         }
         if let Some(lost) = resolved.iter().find(|own| whole.get(own.field).is_none()) {
             return Err(lost.needed.clone());
         }
-        cx.admin.prepare_config(kind, cx.id(), ConnectorId::generate(), 1, whole, false).await?;
+        cx.handler
+            .connectors
+            .prepare_config(kind, cx.id(), ConnectorId::generate(), 1, whole, false)
+            .await?;
     }
     let rehearsed = match old.clone() {
         None => creation(cx, name, &new.kind),
@@ -340,7 +345,7 @@ impl Write {
                     if_version,
                     ..Default::default()
                 };
-                Box::pin(cx.admin.update_connector(cx.request(r))).await?
+                Box::pin(cx.handler.connectors.update_connector(cx.request(r))).await?
             } else {
                 let r = pb::CreateConnectorRequest {
                     tenant,
@@ -349,13 +354,13 @@ impl Write {
                     config_json,
                     ..Default::default()
                 };
-                Box::pin(cx.admin.create_connector(cx.request(r))).await?
+                Box::pin(cx.handler.connectors.create_connector(cx.request(r))).await?
             };
             remember(cx, written.id.parse()?, &self.resolved).await?;
         }
         if let Some(pauses) = self.pauses {
             let status = if pauses { ConnectorStatus::Paused } else { ConnectorStatus::Active };
-            cx.admin.set_connector_status(cx.caller, &self.name, "", status).await?;
+            cx.handler.connectors.set_connector_status(cx.caller, &self.name, "", status).await?;
         }
         Ok(())
     }

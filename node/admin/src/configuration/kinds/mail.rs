@@ -10,7 +10,7 @@ use super::is_default;
 use crate::configuration::change::{Change, Context, Phase, Steps};
 use crate::configuration::files::{Files, within};
 use crate::configuration::secrets::Reference;
-use crate::tenancy::watches::mail::{MailServerCalls, server};
+use crate::tenancy::watches::mail::server;
 
 const FILE: &str = "mail.yaml";
 const KIND: &str = "mail server";
@@ -60,7 +60,7 @@ fn message(declared: Server) -> pb::MailServer {
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
-    let Some((record, _)) = server::stored(cx.admin, cx.id())? else { return Ok(()) };
+    let Some((record, _)) = server::stored(&cx.handler.base, cx.id())? else { return Ok(()) };
     cx.permit(Action::ManageMail)?;
     files.put_yaml(FILE, &describe(&record))
 }
@@ -74,10 +74,10 @@ pub(crate) fn plan<'a>(
     if declared.is_none() && !cx.prunes {
         return Ok(());
     }
-    let old = server::stored(cx.admin, cx.id())?;
+    let old = server::stored(&cx.handler.base, cx.id())?;
     let before = old.as_ref().map(|(record, _)| describe(record));
     cx.declare(KIND, Action::ManageMail, declared.is_some().then(String::new).as_ref());
-    let calls = MailServerCalls(cx.admin);
+    let calls = &cx.handler.mail_server;
     let Some(declared) = declared else {
         let pruned = before.as_ref().filter(|_| cx.is_pruned(KIND, ""));
         if let Some(change) = Change::of(KIND, "", [pruned, None], Vec::new())? {

@@ -87,7 +87,10 @@ fn message(own: Provider) -> pb::IdentityProvider {
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     cx.permit(Action::ReadUsers)?;
-    cx.admin.registration(cx.id())?.map_or(Ok(()), |own| files.put_yaml(FILE, &describe(&own)))
+    cx.handler
+        .identity
+        .registration(cx.id())?
+        .map_or(Ok(()), |own| files.put_yaml(FILE, &describe(&own)))
 }
 
 pub(crate) async fn plan<'a>(
@@ -100,16 +103,23 @@ pub(crate) async fn plan<'a>(
         return Ok(());
     }
     cx.permit(Action::ReadUsers)?;
-    let old = cx.admin.registration(cx.id())?;
+    let old = cx.handler.identity.registration(cx.id())?;
     let before = old.as_ref().map(describe);
     cx.declare(KIND, Action::ManageUsers, declared.is_some().then(String::new).as_ref());
     let Some(declared) = declared else {
         let pruned = before.as_ref().filter(|_| cx.is_pruned(KIND, ""));
         if let Some(change) = Change::of(KIND, "", [pruned, None], Vec::new())? {
             cx.permit(Action::ManageUsers)?;
-            cx.admin.require_own_credential(&cx.caller.principal).map_err(|e| within(KIND, e))?;
+            cx.handler
+                .identity
+                .require_own_credential(&cx.caller.principal)
+                .map_err(|e| within(KIND, e))?;
             let r = pb::DeleteIdentityProviderRequest { tenant: cx.tenant(), ..Default::default() };
-            steps.add(Phase::Last, change, cx.admin.delete_identity_provider(cx.request(r)));
+            steps.add(
+                Phase::Last,
+                change,
+                cx.handler.identity.delete_identity_provider(cx.request(r)),
+            );
         }
         return Ok(());
     };
@@ -123,20 +133,21 @@ pub(crate) async fn plan<'a>(
     let secret = reference.map(|own| own.value(cx, Action::ManageUsers, kept)).transpose()?;
     let is_rotated = kept.is_some() && secret.is_some() && kept != secret.as_deref();
     let notes = Vec::from_iter(is_rotated.then(|| "client_secret changes".to_owned()));
-    let new = Registration { provider, secret, reach: cx.admin.services().reach_of(cx.id())? };
+    let new =
+        Registration { provider, secret, reach: cx.handler.base.services().reach_of(cx.id())? };
     let Some(change) = Change::of(KIND, "", [before.as_ref(), Some(&describe(&new))], notes)?
     else {
         return Ok(());
     };
     cx.permit(Action::ManageUsers)?;
-    cx.admin.require_lasting_access(&cx.caller.principal, "set an identity provider")?;
-    cx.admin.logins().oidc.check(&new).await.map_err(|e| within(FILE, e))?;
+    cx.handler.identity.require_lasting_access(&cx.caller.principal, "set an identity provider")?;
+    cx.handler.logins.oidc.check(&new).await.map_err(|e| within(FILE, e))?;
     let r = pb::SetIdentityProviderRequest {
         tenant: cx.tenant(),
         provider: Some(given),
         client_secret: Some(new.secret.unwrap_or_default()),
         ..Default::default()
     };
-    steps.add(Phase::After, change, cx.admin.set_identity_provider(cx.request(r)));
+    steps.add(Phase::After, change, cx.handler.identity.set_identity_provider(cx.request(r)));
     Ok(())
 }

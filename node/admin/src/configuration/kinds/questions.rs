@@ -157,8 +157,8 @@ fn describe(
 }
 
 fn read(cx: Context<'_>) -> Result<BTreeMap<String, Stored>, Error> {
-    let directory = Directory::read(cx.admin, cx.id())?;
-    let view = cx.admin.services().catalog.view();
+    let directory = Directory::read(&cx.handler.base, cx.id())?;
+    let view = cx.handler.base.services().catalog.view();
     let bookmarks = view.scan::<Bookmarks>(&(cx.id(), cx.caller.principal.user_id))?;
     let mut reports = OwnReports::new();
     for (key, bookmark) in &bookmarks {
@@ -185,7 +185,7 @@ pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
 
 /// Checks the one limit that the catalog does not enforce.
 fn check_watches(cx: Context<'_>, all: &[&Question]) -> Result<(), Error> {
-    let watches = cx.admin.services().catalog.view().scan::<Watches>(&cx.id())?;
+    let watches = cx.handler.base.services().catalog.view().scan::<Watches>(&cx.id())?;
     let others = watches.iter().filter(|(key, _)| key.1 != cx.caller.principal.user_id).count();
     if others + all.iter().filter(|question| question.watch.is_some()).count() > MAX_WATCHES {
         return Err(invalid(format!("{FILE}: at most {MAX_WATCHES} questions can be watched")));
@@ -233,13 +233,17 @@ pub(crate) async fn plan<'a>(
         cx.permit(Action::RunQueries)?;
         let change = Change::of(KIND, &name, [Some(&old.shown), None], Vec::new())?;
         let delete = Command::SetBookmark(old.key, None);
-        steps.add(Phase::After, change, cx.admin.propose(&cx.caller.principal, "", delete.clone()));
+        steps.add(
+            Phase::After,
+            change,
+            cx.handler.base.propose(&cx.caller.principal, "", delete.clone()),
+        );
         steps.rehearse(delete);
     }
     let mut declared = Vec::from_iter(declared);
     // A report precedes the watches of its figures.
     declared.sort_by_key(|(_, question)| (question.pinned, question.report.is_none()));
-    let directory = Directory::read(cx.admin, cx.id())?;
+    let directory = Directory::read(&cx.handler.base, cx.id())?;
     for (name, new) in declared {
         let fault = |e| within(&format!("{KIND} {name}"), e);
         let old = stored.remove(&name);
@@ -271,10 +275,11 @@ pub(crate) async fn plan<'a>(
             let session =
                 match cx.caller.can(Action::QueryData) && !definitions.changes().is_empty() {
                     true => definitions.session(cx)?,
-                    false => cx.admin.session_of(cx.caller, None)?,
+                    false => cx.handler.base.session_of(cx.caller, None)?,
                 };
             let (address, watch) = checkable(&bookmark.address, watch, &reports).map_err(fault)?;
-            let checked = watches::check_question(cx.admin, cx.caller, session, &address, &watch);
+            let checked =
+                watches::check_question(&cx.handler.watches, cx.caller, session, &address, &watch);
             checked.await.map_err(fault)?;
         }
         let sets_watch = !keeps_watch && (watch.is_some() || old.is_some());
@@ -282,13 +287,13 @@ pub(crate) async fn plan<'a>(
         let rehearsed = save.clone();
         steps.add(Phase::After, change, async move {
             let by = &cx.caller.principal;
-            cx.admin.propose(by, "", save).await?;
+            cx.handler.base.propose(by, "", save).await?;
             if sets_watch {
-                cx.admin.propose(by, "", Command::SetWatch(key.clone(), watch)).await?;
+                cx.handler.base.propose(by, "", Command::SetWatch(key.clone(), watch)).await?;
             }
             if sets_mail {
                 let command = mail_command(cx, key, after.mail.as_ref())?;
-                cx.admin.propose(by, "", command).await?;
+                cx.handler.base.propose(by, "", command).await?;
             }
             Ok(())
         });
@@ -300,7 +305,7 @@ pub(crate) async fn plan<'a>(
 /// Resolves the recipients again, because earlier steps may have created their users.
 fn mail_command(cx: Context<'_>, key: BookmarkKey, mail: Option<&Mail>) -> Result<Command, Error> {
     let Some(mail) = mail else { return Ok(Command::Mail(cx.id(), MailCommand::Delete(key))) };
-    let (times, recipients) = mail.parse(&Directory::read(cx.admin, cx.id())?)?;
+    let (times, recipients) = mail.parse(&Directory::read(&cx.handler.base, cx.id())?)?;
     Ok(Command::Mail(cx.id(), MailCommand::Set(key, times, recipients)))
 }
 

@@ -60,7 +60,7 @@ impl Retention {
 }
 
 fn read(cx: Context<'_>) -> Result<Retention, Error> {
-    Ok(cx.admin.services().catalog.view().lifecycle_policy(cx.id())?.into())
+    Ok(cx.handler.base.services().catalog.view().lifecycle_policy(cx.id())?.into())
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
@@ -71,7 +71,7 @@ pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
 async fn expired(cx: Context<'_>, policy: Retention) -> Result<Vec<pb::ExpiredData>, Error> {
     let (tenant, change) = (cx.tenant(), policy.message());
     let r = pb::ExpireDataRequest { tenant, change, dry_run: true, ..Default::default() };
-    let found = Box::pin(cx.admin.expire_data(cx.request(r))).await?;
+    let found = Box::pin(cx.handler.lake.expire_data(cx.request(r))).await?;
     Ok(if policy.enabled { found.tables } else { Vec::new() })
 }
 
@@ -110,6 +110,6 @@ pub(crate) async fn plan<'a>(
         change: new.message(),
         ..Default::default()
     };
-    steps.add(Phase::Last, change, cx.admin.update_lifecycle_policy(cx.request(r)));
+    steps.add(Phase::Last, change, cx.handler.lake.update_lifecycle_policy(cx.request(r)));
     Ok(())
 }

@@ -32,7 +32,9 @@ fn read(cx: Context<'_>) -> Result<BTreeMap<String, Timing>, Error> {
     cx.permit(Action::ReadConnectors)?;
     let mut all = BTreeMap::new();
     for (name, of) in connectors::read(cx)?.into_iter().filter(|(_, own)| !own.reads_uploads()) {
-        if let Some(own) = cx.admin.services().catalog.view().get::<Schedules>(&(cx.id(), of.id))? {
+        if let Some(own) =
+            cx.handler.base.services().catalog.view().get::<Schedules>(&(cx.id(), of.id))?
+        {
             let jitter_seconds = (own.jitter_us / 1_000_000) as u64;
             all.insert(name, Timing { cron: own.cron, zone: own.zone, jitter_seconds });
         }
@@ -79,7 +81,7 @@ pub(crate) fn plan<'a>(
             jitter_seconds,
             ..Default::default()
         };
-        steps.add(Phase::After, change, cx.admin.set_schedule(cx.request(r)));
+        steps.add(Phase::After, change, cx.handler.connectors.set_schedule(cx.request(r)));
     }
     for (connector, old) in stored {
         // The schedule of a renamed connector was declared under the old name.
@@ -92,7 +94,7 @@ pub(crate) fn plan<'a>(
         let is_first = connectors.deleted_first.contains(&connector);
         let phase = if is_first { Phase::Before } else { Phase::After };
         let r = pb::ClearScheduleRequest { tenant: cx.tenant(), connector, ..Default::default() };
-        steps.add(phase, change, cx.admin.clear_schedule(cx.request(r)));
+        steps.add(phase, change, cx.handler.connectors.clear_schedule(cx.request(r)));
     }
     Ok(())
 }

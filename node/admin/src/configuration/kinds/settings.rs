@@ -22,7 +22,7 @@ struct Settings {
 }
 
 fn read(cx: Context<'_>) -> Result<Settings, Error> {
-    let view = cx.admin.services().catalog.view();
+    let view = cx.handler.base.services().catalog.view();
     Ok(Settings { token_lifetime_seconds: Some(view.get::<TokenLimits>(&cx.id())?.unwrap_or(0)) })
 }
 
@@ -52,7 +52,7 @@ pub(crate) fn plan<'a>(
         let seconds = seconds.unwrap_or(0);
         check_limit(seconds).map_err(|e| within(FILE, e))?;
         let r = pb::SetTokenLimitRequest { tenant: cx.tenant(), seconds, ..Default::default() };
-        steps.add(Phase::Before, change, cx.admin.set_token_limit(cx.request(r)));
+        steps.add(Phase::Before, change, cx.handler.identity.set_token_limit(cx.request(r)));
     }
     Ok(())
 }

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_api::admin as pb;
-use lakewright_api::admin::admin_server::Admin;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Sinks;
@@ -14,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::is_default;
 use crate::access::not_found;
+use crate::call_log::{Access, origin};
 use crate::configuration::change::{Change, Context, Phase, Steps};
 use crate::configuration::files::{Files, within};
 use crate::configuration::secrets::{self, Reference};
@@ -66,7 +66,7 @@ struct Stored {
 
 fn read(cx: Context<'_>) -> Result<BTreeMap<String, Stored>, Error> {
     cx.permit(Action::ReadConnectors)?;
-    let sinks = cx.admin.services().catalog.view().scan::<Sinks>(&cx.id())?;
+    let sinks = cx.handler.base.services().catalog.view().scan::<Sinks>(&cx.id())?;
     let mut all = BTreeMap::new();
     for ((_, name), own) in sinks {
         let secret = secrets::stored(cx, own.id, Sink::SECRET)?.map(|own| own.text);
@@ -86,7 +86,7 @@ pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
 
 async fn delete(cx: Context<'_>, name: String) -> Result<(), Error> {
     let r = pb::DeleteSinkRequest { tenant: cx.tenant(), name, ..Default::default() };
-    cx.admin.delete_sink(cx.request(r)).await.map(drop)
+    cx.handler.sinks.delete_sink(cx.request(r)).await.map(drop)
 }
 
 /// `indexes` are the search indexes that will have vectors.
@@ -152,15 +152,24 @@ async fn plan_one<'a>(
     if !indexes.contains(&sink.index) {
         return Err(not_found(format_args!("a search index {:?} with a model", sink.index)));
     }
-    lakewright_sinks::check_store(cx.admin.services(), &sink, &r.secret).await?;
+    lakewright_sinks::check_store(cx.handler.base.services(), &sink, &r.secret).await?;
     let is_replaced = before.is_some();
     let created = (!is_replaced).then(|| Command::CreateSink(sink.clone(), None));
     steps.add(Phase::After, change, async move {
         if is_replaced {
             delete(cx, sink.name).await?;
         }
-        // The service's entry point also records the export in the access log.
-        let created = Admin::create_sink(cx.admin, cx.request(r)).await;
+        // A sink exports data, so its creation is logged like the call.
+        let request = cx.request(r);
+        let by = origin(&request);
+        let created = cx.handler.sinks.create_sink(request).await;
+        if let Some(by) = &by {
+            cx.handler
+                .base
+                .record(by, "create_sink", Access::Export, created.as_ref().err().cloned())
+                .await;
+        }
+        let created = cx.handler.base.respond(by.as_ref(), "create_sink", created);
         created.map_err(|s| Error::new(ErrorCode::from_grpc(s.code()), s.message()))
     });
     if let Some(command) = created {

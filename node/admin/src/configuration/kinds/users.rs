@@ -16,7 +16,7 @@ use super::is_default;
 use crate::configuration::change::{Change, Context, Phase, Steps};
 use crate::configuration::files::{Files, within};
 use crate::convert;
-use crate::tenancy::users::new_user;
+use crate::identity::accounts::new_user;
 
 const FILE: &str = "users.yaml";
 const KIND: &str = "user";
@@ -48,7 +48,7 @@ fn describe(user: &User) -> Account {
 }
 
 pub(super) fn read(cx: Context<'_>) -> Result<Vec<User>, Error> {
-    Ok(users::all(&cx.admin.services().catalog.view(), cx.id())?)
+    Ok(users::all(&cx.handler.base.services().catalog.view(), cx.id())?)
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
@@ -99,7 +99,8 @@ pub(crate) fn plan<'a>(
                 .warnings
                 .push(format!("{FILE} omits {}, who stays active as the caller", user.email));
         } else if cx
-            .admin
+            .handler
+            .base
             .services()
             .catalog
             .view()
@@ -136,7 +137,8 @@ fn plan_one<'a>(
     }
     // A viewer reads what the rules allow, so they must never have the old ones by mistake.
     let is_viewer = new.status == Status::Active && new.roles.contains(&Role::Viewer);
-    let create = |user| cx.admin.propose(&cx.caller.principal, "", Command::CreateUser(user));
+    let create =
+        |user| cx.handler.base.propose(&cx.caller.principal, "", Command::CreateUser(user));
     match old {
         None if is_viewer => {
             steps.add(
@@ -163,6 +165,6 @@ fn plan_one<'a>(
         ..Default::default()
     };
     let phase = if is_viewer { Phase::After } else { Phase::Before };
-    steps.add(phase, change, cx.admin.update_user(cx.request(r)));
+    steps.add(phase, change, cx.handler.users.update_user(cx.request(r)));
     Ok(())
 }

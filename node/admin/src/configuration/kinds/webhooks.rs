@@ -90,7 +90,8 @@ fn normalized(url: String) -> String {
 }
 
 fn open(cx: Context<'_>, own: Webhook) -> Result<Resolved, Error> {
-    let secret = cx.admin.services().secrets.open_webhook(own.tenant_id, &own.name, &own.secret)?;
+    let secret =
+        cx.handler.base.services().secrets.open_webhook(own.tenant_id, &own.name, &own.secret)?;
     let (format, url, secret) = match own.format {
         WebhookFormat::Alerts => (Format::Alerts, own.url, secret),
         WebhookFormat::OpenLineage => (Format::Openlineage, own.url, secret),
@@ -101,7 +102,7 @@ fn open(cx: Context<'_>, own: Webhook) -> Result<Resolved, Error> {
 }
 
 fn read(cx: Context<'_>) -> Result<BTreeMap<String, Resolved>, Error> {
-    let all = cx.admin.services().catalog.view().scan::<Webhooks>(&cx.id())?;
+    let all = cx.handler.base.services().catalog.view().scan::<Webhooks>(&cx.id())?;
     all.into_iter().map(|((_, name), own)| Ok((name, open(cx, own)?))).collect()
 }
 
@@ -141,7 +142,7 @@ pub(crate) fn plan<'a>(
                 name: name.clone(),
                 ..Default::default()
             };
-            steps.add(Phase::After, change, cx.admin.delete_webhook(cx.request(r)));
+            steps.add(Phase::After, change, cx.handler.webhooks.delete_webhook(cx.request(r)));
             steps.rehearse(Command::DeleteWebhook { tenant: cx.id(), name });
         }
         for (name, hook) in declared {
@@ -228,9 +229,9 @@ fn plan_one<'a>(
         ..Default::default()
     };
     let stored_kinds = Vec::from_iter(old.iter().flat_map(|old| old.kinds.iter().cloned()));
-    cx.admin.check_webhook(&cx.caller.tenant, &r, &stored_kinds)?;
+    cx.handler.webhooks.check_webhook(&cx.caller.tenant, &r, &stored_kinds)?;
     if old.is_none() {
-        steps.add(Phase::After, change, cx.admin.create_webhook(cx.request(r)));
+        steps.add(Phase::After, change, cx.handler.webhooks.create_webhook(cx.request(r)));
         steps.rehearse(Command::CreateWebhook(Webhook::named(cx.id(), name)));
         return Ok(());
     }
@@ -245,6 +246,6 @@ fn plan_one<'a>(
         signing_secret,
         ..Default::default()
     };
-    steps.add(Phase::After, change, cx.admin.update_webhook(cx.request(r)));
+    steps.add(Phase::After, change, cx.handler.webhooks.update_webhook(cx.request(r)));
     Ok(())
 }

@@ -17,9 +17,8 @@ use lakewright_storage::pack::{EntityChange, OF_RECORD};
 use lakewright_storage::table::stored_schema::decode_schema;
 
 use super::dependents::refuse_broken;
-use super::{Target, conflict, describe, invalid};
+use super::{AlterHandler, Target, conflict, describe, invalid};
 use crate::access::Caller;
-use crate::service::AdminService;
 
 /// An edited pack and its effect.
 #[derive(Default)]
@@ -29,7 +28,7 @@ pub(super) struct Edit {
     pub invalid_values: u64,
 }
 
-impl AdminService {
+impl AlterHandler {
     pub(super) async fn alter_column(
         &self,
         caller: &Caller,
@@ -51,13 +50,14 @@ impl AdminService {
         };
         let target = self.target(table)?;
         let (files, response) = Box::pin(self.plan_column(caller, &target, change)).await?;
-        let pack = Box::pin(self.store_pack(caller, files, Some(&table.name), is_plan)).await?;
+        let pack =
+            Box::pin(self.packs.store_pack(caller, files, Some(&table.name), is_plan)).await?;
         let Some(lock) = lock else { return Ok(response) };
         let mut renames = Vec::new();
         if let Change::RenameColumn(pb::ColumnRename { column, name }) = change {
-            if self.services().catalog.view().erasure_generation(&table.tenant_id)? > 0 {
+            if self.base.services().catalog.view().erasure_generation(&table.tenant_id)? > 0 {
                 let step = TableChange::ExtendErasures { column: column.clone(), to: name.clone() };
-                self.propose(&caller.principal, "", target.command(step)).await?;
+                self.base.propose(&caller.principal, "", target.command(step)).await?;
             }
             renames.extend(
                 ["", OF_RECORD]
@@ -65,7 +65,7 @@ impl AdminService {
             );
         }
         lock.alter(pack.pack.hash(), renames).await?;
-        Box::pin(self.after_pin(table.tenant_id, &pack)).await;
+        Box::pin(self.packs.after_pin(table.tenant_id, &pack)).await;
         Ok(response)
     }
 
@@ -119,7 +119,7 @@ impl AdminService {
         }
         refuse_broken(&shown, &broken)?;
         dependents.extend(readers.names());
-        let session = self.engine().session(table.tenant_id, None)?;
+        let session = self.base.engine().session(table.tenant_id, None)?;
         dependents.extend(session.column_dependents(table, name)?);
         if matches!(change, Change::DropColumn(_)) {
             edit.notes.extend(session.kept_masks(&pack.pack)?);
@@ -157,7 +157,7 @@ impl AdminService {
             return refuse(&format!("erasure {number} recognizes a person's records by it"));
         }
         let mut notes = vec!["Later loads and runs ignore its source field.".to_owned()];
-        notes.push(match self.services().catalog.view().retained_offsets(table)? {
+        notes.push(match self.base.services().catalog.view().retained_offsets(table)? {
             Some(_) => "Values whose source records have expired cannot be restored.".to_owned(),
             None => "Bronze keeps its values.".to_owned(),
         });
@@ -179,9 +179,9 @@ impl AdminService {
 
     /// Returns an erasure that would no longer suppress a person's records without a column.
     fn erasure_by(&self, of: &Table, name: &str) -> Result<Option<u32>, Error> {
-        let renamings = renamings(self.services(), of.tenant_id)?;
+        let renamings = renamings(self.base.services(), of.tenant_id)?;
         let mut number = None;
-        self.services().catalog.each::<SubjectErasures>(&of.tenant_id, |_, request| {
+        self.base.services().catalog.each::<SubjectErasures>(&of.tenant_id, |_, request| {
             let reads = request.terms_after(&renamings).iter().any(|term| {
                 matches!(&term.scope, TermScope::Column { table, column }
                     if column == name && table.as_ref().is_none_or(|table| *table == of.name))
@@ -210,11 +210,12 @@ impl AdminService {
             let extended = Stored::new(files, &table.name, None)?;
             let is_reordered =
                 !EntityChange::between(&renamed.entity, &extended.entity).other.is_empty();
-            let has_expired = self.services().catalog.view().retained_offsets(table)?.is_some();
+            let has_expired =
+                self.base.services().catalog.view().retained_offsets(table)?.is_some();
             // Stored records may have an unrelated field with the new name.
             if !(is_reordered && has_expired)
-                && losses(self.services(), table, &pack, &plain).await?.is_empty()
-                && losses(self.services(), table, &plain, &pack).await?.is_empty()
+                && losses(self.base.services(), table, &pack, &plain).await?.is_empty()
+                && losses(self.base.services(), table, &plain, &pack).await?.is_empty()
             {
                 renamed = extended;
             }

@@ -12,9 +12,8 @@ use lakewright_query::views::{Views, base};
 use lakewright_storage::pack::Mart;
 
 use super::saved_items::{self, SavedItem};
-use super::{Target, conflict};
+use super::{AlterHandler, Target, conflict};
 use crate::access::Caller;
-use crate::service::AdminService;
 
 /// The readers of a table, direct or not.
 pub(super) struct Readers {
@@ -46,13 +45,13 @@ pub(super) fn refuse_broken(change: &str, broken: &[String]) -> Result<(), Error
     )))
 }
 
-impl AdminService {
+impl AlterHandler {
     /// Returns the readers of a table and of its search indexes.
     pub(super) async fn readers_of(
         &self,
         Target { table, pack }: &Target,
     ) -> Result<Readers, Error> {
-        let session = self.engine().session_without(table.tenant_id, None, &[])?;
+        let session = self.base.engine().session_without(table.tenant_id, None, &[])?;
         let indexes =
             pack.pack.search().iter().filter(|index| index.is_on(table.layer, &table.name));
         let mut read: BTreeSet<String> =
@@ -116,8 +115,8 @@ impl AdminService {
         caller: &Caller,
         table: &Table,
     ) -> Result<Vec<SavedItem>, Error> {
-        let pinned = self.engine().packs(table.tenant_id)?;
-        let view = self.services().catalog.view();
+        let pinned = self.base.engine().packs(table.tenant_id)?;
+        let view = self.base.services().catalog.view();
         saved_items::naming(&view, table, &pinned, caller.principal.user_id)
     }
 
@@ -134,9 +133,9 @@ impl AdminService {
             return Ok(Vec::new());
         }
         let tenant = table.tenant_id;
-        let proposal = Proposal::of(tenant, &Candidate::new(self.services(), tenant, new)?);
-        let before = self.engine().session_without(tenant, None, &[])?;
-        let after = proposal.session(self.engine())?.without_restrictions()?;
+        let proposal = Proposal::of(tenant, &Candidate::new(self.base.services(), tenant, new)?);
+        let before = self.base.engine().session_without(tenant, None, &[])?;
+        let after = proposal.session(self.base.engine())?.without_restrictions()?;
         let mut users = Vec::new();
         for item in items {
             for probe in item.probes(column) {
@@ -158,9 +157,9 @@ impl AdminService {
     ) -> Result<Vec<String>, Error> {
         let tenant = table.tenant_id;
         let mut broken = Vec::new();
-        let proposal = Proposal::of(tenant, &Candidate::new(self.services(), tenant, new)?);
-        let after = proposal.session(self.engine())?.without_restrictions()?;
-        let stored = self.views(tenant)?;
+        let proposal = Proposal::of(tenant, &Candidate::new(self.base.services(), tenant, new)?);
+        let after = proposal.session(self.base.engine())?.without_restrictions()?;
+        let stored = self.base.views(tenant)?;
         let mut views = Views::clone(&stored);
         for (name, e) in after.recheck_views(&mut views, readers.views.clone()).await {
             broken.push(format!("view {name}: {}", e.message));
@@ -168,13 +167,14 @@ impl AdminService {
         if broken.is_empty() && views.all != stored.all {
             // A materialized view whose column types change gets a new table.
             let change = after.check_views(&stored, views).await;
-            let kept = change.and_then(|change| self.writes().require_days_kept(tenant, &change));
+            let kept =
+                change.and_then(|change| self.base.writes().require_days_kept(tenant, &change));
             broken.extend(kept.err().map(|e| e.message));
         }
-        let unstorable = check::unstorable_marts(self.engine(), &proposal).await?;
+        let unstorable = check::unstorable_marts(self.base.engine(), &proposal).await?;
         broken.extend(unstorable.into_iter().map(|(_, e)| e.message));
         let changed = BTreeSet::from([format!("silver.{}", table.name)]);
-        let before = self.engine().session_without(tenant, None, &[])?;
+        let before = self.base.engine().session_without(tenant, None, &[])?;
         for policy in before.policies_broken_in(&after, &changed).await? {
             broken.push(format!("{}: {}", policy.title, policy.cause));
         }
@@ -190,7 +190,7 @@ impl AdminService {
         }
         if !readers.metrics.is_empty() {
             let mut faults = lakewright_metrics::check(
-                &self.services().catalog.view(),
+                &self.base.services().catalog.view(),
                 tenant,
                 &new.files,
                 &[],

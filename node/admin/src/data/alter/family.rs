@@ -8,7 +8,7 @@ use lakewright_proto::Error;
 use lakewright_storage::pack::{Entity, Pack};
 
 /// The removal of a family from a pack, one table at a time.
-pub(super) struct Removal {
+pub(crate) struct Removal {
     /// Each table with the version from which it is removed. Children precede their parents.
     pub steps: Vec<(String, Files)>,
     /// The version without the family, unless nothing is left of the pack.

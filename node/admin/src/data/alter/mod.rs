@@ -2,10 +2,9 @@
 
 mod columns;
 mod dependents;
-mod family;
+pub(crate) mod family;
 mod saved_items;
-mod tables;
-pub(super) mod undelete;
+pub(crate) mod tables;
 mod values;
 
 use std::sync::Arc;
@@ -23,8 +22,9 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
+use super::packs::PackHandler;
 use crate::access::Caller;
-use crate::service::AdminService;
+use crate::base::Base;
 
 /// A table to change, and the pinned pack that defines it.
 struct Target {
@@ -44,7 +44,7 @@ impl Target {
     }
 }
 
-fn conflict(message: String) -> Error {
+pub(crate) fn conflict(message: String) -> Error {
     Error::new(ErrorCode::Conflict, message)
 }
 
@@ -62,24 +62,31 @@ fn describe(table: &str, change: &Change) -> String {
     }
 }
 
-impl AdminService {
+/// Drops and renames tables and columns, and changes the types of columns.
+#[derive(Clone)]
+pub struct AlterHandler {
+    pub(crate) base: Arc<Base>,
+    pub(crate) packs: Arc<PackHandler>,
+}
+
+impl AlterHandler {
     pub(crate) async fn alter_table(
         &self,
         request: Request<pb::AlterTableRequest>,
     ) -> Result<ReceiverStream<Result<pb::AlterTableResponse, Status>>, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let pb::AlterTableRequest { table, change, plan, .. } = request.into_inner();
         let change = change.ok_or_else(|| invalid("specify a change"))?;
-        let table = self.target(&self.table(caller.tenant.id, &table)?)?.table;
-        let admin = self.clone();
+        let table = self.target(&self.base.table(caller.tenant.id, &table)?)?.table;
+        let handler = self.clone();
         let (sender, result) = mpsc::channel(1);
-        self.services().work.spawn(async move {
+        self.base.services().work.spawn(async move {
             let work = async {
                 match &change {
                     Change::Rename(new) => {
-                        Box::pin(admin.rename_table(&caller, &table, new, plan)).await
+                        Box::pin(handler.rename_table(&caller, &table, new, plan)).await
                     }
-                    _ => Box::pin(admin.alter_column(&caller, &table, &change, plan)).await,
+                    _ => Box::pin(handler.alter_column(&caller, &table, &change, plan)).await,
                 }
             };
             let done = tokio::select! {
@@ -106,8 +113,8 @@ impl AdminService {
         edit: &TableEdit,
         is_plan: bool,
     ) -> Result<(), Error> {
-        let caller = &Caller { tenant: self.tenant(by, "")?, principal: by.clone() };
-        let table = self.table(caller.tenant.id, &format!("silver.{name}"))?;
+        let caller = &Caller { tenant: self.base.tenant(by, "")?, principal: by.clone() };
+        let table = self.base.table(caller.tenant.id, &format!("silver.{name}"))?;
         let change = match edit.clone() {
             TableEdit::Drop => {
                 let by = caller.principal.email.as_str().into();
@@ -127,23 +134,15 @@ impl AdminService {
         Box::pin(self.alter_column(caller, &table, &change, is_plan)).await.map(drop)
     }
 
-    /// Returns the pinned pack that defines a Silver table.
-    pub(crate) fn defining_pack(&self, table: &Table) -> Result<Option<Arc<LoadedPack>>, Error> {
-        let packs = self.engine().packs(table.tenant_id)?;
-        let defining =
-            packs.iter().find(|loaded| table.pack.as_deref() == Some(loaded.pack.hash()));
-        Ok(defining.filter(|_| table.buckets > 0).cloned())
-    }
-
     /// Reads a table again, and checks that it can be changed.
     fn target(&self, known: &Table) -> Result<Target, Error> {
-        let catalog = &self.services().catalog;
+        let catalog = &self.base.services().catalog;
         let table = catalog.view().table(known.id)?;
         let shown = format!("{}.{}", known.layer, known.name);
         if table.name != known.name {
             return Err(conflict(format!("{shown} has been renamed to {}", table.name)));
         }
-        let Some((pack, changes)) = self.defining_pack(&table)?.zip(table.changes) else {
+        let Some((pack, changes)) = self.base.defining_pack(&table)?.zip(table.changes) else {
             return Err(invalid(format!(
                 "{shown} is not a Silver table that a pinned pack defines"
             )));
@@ -160,7 +159,7 @@ impl AdminService {
         Ok(Target { table, pack })
     }
 
-    async fn lock_table(
+    pub(crate) async fn lock_table(
         &self,
         caller: &Caller,
         table: &str,
@@ -168,6 +167,7 @@ impl AdminService {
         summary: String,
     ) -> Result<Transaction, Error> {
         let Caller { principal, tenant } = caller;
-        Transaction::begin(self.services(), &principal.email, tenant.id, table, kind, summary).await
+        Transaction::begin(self.base.services(), &principal.email, tenant.id, table, kind, summary)
+            .await
     }
 }

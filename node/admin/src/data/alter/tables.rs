@@ -21,9 +21,9 @@ use serde_json::Value;
 
 use super::dependents::refuse_broken;
 use super::family::{self, Removal};
-use super::{Target, conflict};
+use super::{AlterHandler, Target, conflict};
 use crate::access::Caller;
-use crate::service::AdminService;
+use crate::data::delete_table::undelete_note;
 
 /// How long a drop waits for the table's pending merges.
 const MERGE_WAIT: Duration = Duration::from_secs(20);
@@ -46,7 +46,7 @@ impl Plan {
 }
 
 /// Returns the catalog's record of an edited pack.
-pub(super) fn record_of(tenant: TenantId, pack: &Pack, files: Files) -> records::Pack {
+pub(crate) fn record_of(tenant: TenantId, pack: &Pack, files: Files) -> records::Pack {
     records::Pack {
         hash: pack.hash().to_owned(),
         name: pack.name().to_owned(),
@@ -57,7 +57,7 @@ pub(super) fn record_of(tenant: TenantId, pack: &Pack, files: Files) -> records:
     }
 }
 
-impl AdminService {
+impl AlterHandler {
     /// Drops a table that a pinned pack defines with its child tables, or only describes the effect.
     pub(crate) async fn drop_table(
         &self,
@@ -93,13 +93,13 @@ impl AdminService {
             1 => format!("table silver.{} and its child table", table.name),
             count => format!("table silver.{} and its {count} child tables", table.name),
         };
-        plan.notes.push(super::undelete::undelete_note(table));
+        plan.notes.push(undelete_note(table));
         Ok(pb::DeleteResponse { what, id: table.id.to_string(), notes: plan.notes, is_gone: false })
     }
 
     /// Waits briefly for the records that are still being merged into the tables of a plan.
     async fn await_merges(&self, plan: &Plan) -> Result<(), Error> {
-        let catalog = &self.services().catalog;
+        let catalog = &self.base.services().catalog;
         let deadline = Instant::now() + MERGE_WAIT;
         for id in Vec::from_iter(plan.tables().map(|table| table.id)) {
             while Instant::now() < deadline
@@ -144,21 +144,21 @@ impl AdminService {
     }
 
     /// Proposes a command that pins a pack version, which is kept only if the command succeeds.
-    pub(super) async fn swap_pack(
+    pub(crate) async fn swap_pack(
         &self,
         by: &Requester,
         table: &Table,
         pack: Option<records::Pack>,
         command: Command,
     ) -> Result<(), Error> {
-        let Some(pack) = pack else { return self.make(by, command).await.map(drop) };
+        let Some(pack) = pack else { return self.base.make(by, command).await.map(drop) };
         let hash = pack.hash.clone();
         let since = pack.created_at;
         // A retry of the request must store it again.
-        self.make(&by.step(&format!("{hash} {since}")), Command::PutPack(pack)).await?;
-        let outcome = self.make(by, command).await.map(drop);
+        self.base.make(&by.step(&format!("{hash} {since}")), Command::PutPack(pack)).await?;
+        let outcome = self.base.make(by, command).await.map(drop);
         if outcome.is_err() {
-            discard_pack(self.services(), table.tenant_id, &hash, since).await;
+            discard_pack(self.base.services(), table.tenant_id, &hash, since).await;
         }
         outcome
     }
@@ -171,12 +171,12 @@ impl AdminService {
         let members = family::members(&target.pack.pack, &table.name);
         let mut children = Vec::new();
         for name in members.iter().filter(|name| **name != table.name) {
-            let child = self.target(&self.table(tenant, &format!("silver.{name}"))?)?;
+            let child = self.target(&self.base.table(tenant, &format!("silver.{name}"))?)?;
             broken.extend(Box::pin(self.readers_of(&child)).await?.names());
             children.push(child.table);
         }
         // The family's policies may read each other's tables, because they go and return together.
-        let rules = self.engine().session(tenant, None)?.stored_rules()?;
+        let rules = self.base.engine().session(tenant, None)?.stored_rules()?;
         let qualified = BTreeSet::from_iter(members.iter().map(|name| format!("silver.{name}")));
         let family_policies = rules.policies_where(|of, _| qualified.contains(of));
         broken.retain(|reader| !family_policies.contains(reader));
@@ -209,7 +209,7 @@ impl AdminService {
         if plan.swap.connector.is_some() {
             notes.push("Its connector is also deleted, and the loaded records stay in Bronze as withdrawn.".to_owned());
         }
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         if plan.pack.is_none() && view.scan::<PackPins>(&tenant)?.len() == 1 {
             let mut open = view.scan::<OpenRuns>(&tenant)?.into_iter();
             if let Some((_, run)) = open.find(|(key, _)| Some(key.1) != plan.swap.connector) {
@@ -246,10 +246,10 @@ impl AdminService {
                 format!("{what} {new} already exists; choose another name"),
             ))
         };
-        if self.views(tenant)?.all.contains_key(new) {
+        if self.base.views(tenant)?.all.contains_key(new) {
             return taken("view");
         }
-        if self.engine().session(tenant, None)?.layer_of(new, None)?.is_some() {
+        if self.base.engine().session(tenant, None)?.layer_of(new, None)?.is_some() {
             return taken("table");
         }
         let change = format!("rename table {old}");
@@ -257,16 +257,17 @@ impl AdminService {
         let saved = self.saved_items(caller, table)?.into_iter().map(|item| item.title).collect();
         refuse_broken(&change, &[readers.names(), readers.own_policies, saved].concat())?;
         let files = alter::rename_table(&target.pack.files, &table.subject, new)?;
-        let (current, _) = plan_for(self.services(), tenant, &target.pack.pack)?;
+        let (current, _) = plan_for(self.base.services(), tenant, &target.pack.pack)?;
         let renames_pack = target.pack.pack.name() == old;
         let mut plan = self.plan_swap(target, Some(files), &change)?;
         // Under its new name the table was planned as a new one, with other column IDs.
         for (spec, current) in plan.swap.tables.iter_mut().zip(current) {
             (spec.schema_ipc, spec.rebuild) = (current.schema_ipc, None);
         }
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         if renames_pack {
-            let is_builtin = self.engine().options().builtin.iter().any(|(name, _)| *name == new);
+            let is_builtin =
+                self.base.engine().options().builtin.iter().any(|(name, _)| *name == new);
             if is_builtin
                 || new == PinViews::PACK
                 || view.get::<PackPins>(&(tenant, new.to_owned()))?.is_some()
@@ -297,13 +298,14 @@ impl AdminService {
         let mut indexes: Vec<String> =
             old.search().iter().map(|index| index.name.clone()).collect();
         indexes.retain(|name| new.iter().flat_map(Pack::search).all(|kept| kept.name != *name));
-        let sinks = self.services().catalog.view().scan::<Sinks>(&tenant)?;
+        let sinks = self.base.services().catalog.view().scan::<Sinks>(&tenant)?;
         let sinks = sinks.iter().filter(|(_, sink)| indexes.contains(&sink.index));
         refuse_broken(
             change,
             &sinks.map(|(_, sink)| format!("sink {}", sink.name)).collect::<Vec<_>>(),
         )?;
-        let planned = new.as_ref().map(|new| plan_for(self.services(), tenant, new)).transpose()?;
+        let planned =
+            new.as_ref().map(|new| plan_for(self.base.services(), tenant, new)).transpose()?;
         let swap = PackSwap {
             old: old.hash().to_owned(),
             new: new.as_ref().map(|new| new.hash().to_owned()),
@@ -317,7 +319,7 @@ impl AdminService {
 
     /// Returns the connector that `load` created for a table.
     fn load_connector_of(&self, table: &Table) -> Result<Option<Connector>, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let Some(connector) = view.connector_by_name(table.tenant_id, &table.name)? else {
             return Ok(None);
         };

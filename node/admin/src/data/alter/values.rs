@@ -15,8 +15,7 @@ use lakewright_proto::{Advise as _, Error, ErrorCode, Feature, Step};
 use lakewright_storage::pack::FieldType;
 
 use super::columns::Edit;
-use super::invalid;
-use crate::service::AdminService;
+use super::{AlterHandler, invalid};
 
 /// Values from which a format is inferred. Any others that do not have it are reported.
 const EXAMINED: usize = 2_000;
@@ -25,7 +24,7 @@ const MAX_SCALAR: usize = 100;
 /// Values shown in a message.
 const SHOWN: usize = 5;
 
-impl AdminService {
+impl AlterHandler {
     pub(super) async fn retype_column(
         &self,
         table: &Table,
@@ -48,7 +47,7 @@ impl AdminService {
             return Err(invalid("values can be rounded only to a decimal or a whole number"));
         }
         if change.round && new.kind == FieldType::Int {
-            self.services().catalog.require(Feature::Version2)?;
+            self.base.services().catalog.require(Feature::Version2)?;
         }
         new.is_fixed = change.null_invalid;
         new.rounds = change.round;
@@ -64,7 +63,8 @@ impl AdminService {
             new.format.iter().map(|format| format!("Values are read in the format {format}.")),
         );
         let lost =
-            losses(self.services(), table, &Arc::new(alter::parse(&stored.files)?), &pack).await?;
+            losses(self.base.services(), table, &Arc::new(alter::parse(&stored.files)?), &pack)
+                .await?;
         let refuse = |why: String| {
             Err(invalid(format!(
                 "cannot retype column {}.{name} to {}: {why}",
@@ -72,7 +72,7 @@ impl AdminService {
             )))
         };
         // Stored text is cast without a format, which would read 3.400 as 3.4.
-        let has_expired = self.services().catalog.view().retained_offsets(table)?.is_some();
+        let has_expired = self.base.services().catalog.view().retained_offsets(table)?.is_some();
         if let Some(format) = new
             .format
             .as_ref()
@@ -123,12 +123,13 @@ impl AdminService {
         }
         if new.kind == FieldType::Text && stored.key_columns().contains(name) {
             let insists = column.def.kind == FieldType::Text;
-            let note = compare_as_text(self.services(), table, &mut edit.files, insists).await?;
+            let note =
+                compare_as_text(self.base.services(), table, &mut edit.files, insists).await?;
             edit.notes.extend(note.map(|note| format!("Warning: {note}.")));
         }
         let has_rules = !lost.is_empty() && !stored.entity.rules().is_empty();
         if has_rules || stored.key_columns().contains(name) {
-            let effect = Box::pin(preview(self.services(), table, &pack)).await?;
+            let effect = Box::pin(preview(self.base.services(), table, &pack)).await?;
             if effect.deleted > effect.inserted {
                 return refuse(format!(
                     "the table would lose {} of its rows, because keys become equal or a rule \
@@ -172,7 +173,7 @@ impl AdminService {
         column: &str,
         mut visit: impl FnMut(String) -> bool + Send,
     ) -> Result<(), Error> {
-        let session = self.engine().session(table.tenant_id, None)?;
+        let session = self.base.engine().session(table.tenant_id, None)?;
         let sql = format!("SELECT \"{column}\" FROM silver.\"{}\"", table.name);
         let mut batches = session.run(session.plan(&sql).await?).await?;
         while let Some(batch) = batches.try_next().await? {

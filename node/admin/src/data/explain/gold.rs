@@ -13,12 +13,11 @@ use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Mart;
 use lakewright_storage::table::stored_schema::decode_schema;
 
-use super::{all_columns, cell, json, list, one_batch, require_column, text};
+use super::{ExplainHandler, all_columns, cell, json, list, one_batch, require_column, text};
 use crate::access::not_found;
 use crate::data::marts::{day_text, message};
-use crate::service::AdminService;
 
-impl AdminService {
+impl ExplainHandler {
     pub(crate) async fn explain_gold(
         &self,
         tenant: TenantId,
@@ -26,16 +25,17 @@ impl AdminService {
         r: &pb::ExplainRequest,
     ) -> Result<pb::ExplainResponse, Error> {
         let (build, version) = self.build_of(table, &r.date)?;
-        let session = self.engine().session(tenant, Some(version))?;
-        let (_, mart) = self.engine().session_of_build(table, &build, true)?;
+        let session = self.base.engine().session(tenant, Some(version))?;
+        let (_, mart) = self.base.engine().session_of_build(table, &build, true)?;
         let mut status = if build.is_frozen() {
-            let passport = TablePassport::read(&self.services().catalog.view(), table, now_us())?;
+            let passport =
+                TablePassport::read(&self.base.services().catalog.view(), table, now_us())?;
             let is_stale = passport.build.is_some_and(|build| build.stale);
             let (pack, mart, reads) = (String::new(), mart.clone(), Vec::new());
             Status { pack, mart, last: None, is_stale, error: None, waiting: None, reads }
         } else {
-            let pinned = self.mart(tenant, &format!("{}.{}", table.layer, table.name))?;
-            self.mart_status(tenant, &pinned).await?
+            let pinned = self.marts.mart(tenant, &format!("{}.{}", table.layer, table.name))?;
+            self.marts.mart_status(tenant, &pinned).await?
         };
         let columns = all_columns(&session, table)?;
         require_column(table, &columns, &r.column)?;
@@ -110,7 +110,7 @@ impl AdminService {
 
     /// Returns the build for a date, or the latest build, and a catalog version that has its rows.
     fn build_of(&self, table: &Table, date: &str) -> Result<(GoldBuild, u64), Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let builds = view.scan::<GoldBuilds>(&table.id).map_err(Error::from)?;
         let found = if date.is_empty() {
             builds.into_iter().next_back()
@@ -138,7 +138,7 @@ impl AdminService {
         r: &pb::ExplainRequest,
     ) -> Result<pb::ExplainResponse, Error> {
         let (column, limit) = (r.column.as_str(), r.limit as usize);
-        let (session, mart) = self.engine().session_of_build(table, build, is_current)?;
+        let (session, mart) = self.base.engine().session_of_build(table, build, is_current)?;
         let found = match &mart.explain {
             Some(sql) => {
                 let planned = session.plan(sql).await?.bind_row(key, &mart.grain)?;

@@ -6,11 +6,10 @@ use lakewright_query::QuerySession;
 use lakewright_storage::pack::FieldSource;
 use serde_json::value::to_raw_value;
 
-use super::{Cells, json, text};
-use crate::service::AdminService;
+use super::{Cells, ExplainHandler, json, text};
 use crate::sql::Columns;
 
-impl AdminService {
+impl ExplainHandler {
     /// Returns the lookup's chain of rows as JSON, with the value in the last row. Empty if the
     /// value did not come from a lookup.
     pub(crate) async fn lookup_chain(
@@ -21,7 +20,7 @@ impl AdminService {
         row: &Columns<'_>,
         column: &str,
     ) -> Result<Vec<String>, Error> {
-        let services = self.services();
+        let services = self.base.services();
         let Some(hash) = table.pack.clone() else { return Ok(Vec::new()) };
         let pack = services
             .packs

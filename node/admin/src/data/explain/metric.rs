@@ -9,11 +9,10 @@ use lakewright_proto::{Error, ErrorCode, invalid};
 use lakewright_query::QuerySession;
 
 use super::sources::AMOUNT;
-use super::{cell, json, one_batch, text};
+use super::{ExplainHandler, cell, json, one_batch, text};
 use crate::access::not_found;
-use crate::service::AdminService;
 
-impl AdminService {
+impl ExplainHandler {
     pub(super) async fn explain_metric(
         &self,
         reader: &QuerySession,
@@ -29,7 +28,7 @@ impl AdminService {
         };
         // The trace ignores a viewer's restrictions, which the subqueries of a condition must not.
         let session = match (question.conditions.is_empty(), reader.rights().is_some()) {
-            (true, _) => self.engine().session(reader.tenant(), None)?,
+            (true, _) => self.base.engine().session(reader.tenant(), None)?,
             (false, false) => reader.clone(),
             (false, true) => {
                 let message = "a viewer can trace with filters, but not with SQL conditions";

@@ -8,6 +8,7 @@ mod query;
 mod sources;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use arrow_array::RecordBatch;
 use lakewright_actors::pipeline::bronze::plain_format;
@@ -27,9 +28,10 @@ use lakewright_storage::pack::definition;
 use serde_json::value::RawValue;
 use tonic::Request;
 
+use super::marts::MartHandler;
 use crate::access::{Caller, not_found};
+use crate::base::Base;
 use crate::convert;
-use crate::service::AdminService;
 use crate::sql::{Columns, equals, filter};
 
 /// Maximum payload bytes returned.
@@ -46,13 +48,20 @@ fn row_limit(requested: u32) -> u32 {
     }
 }
 
-impl AdminService {
+/// Handles the calls that explain values and walk lineage.
+#[derive(Clone)]
+pub(crate) struct ExplainHandler {
+    pub base: Arc<Base>,
+    pub marts: Arc<MartHandler>,
+}
+
+impl ExplainHandler {
     pub(crate) async fn explain(
         &self,
         request: Request<pb::ExplainRequest>,
     ) -> Result<pb::ExplainResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::TraceValues)?;
-        let reader = self.session_of(&caller, None)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::TraceValues)?;
+        let reader = self.base.session_of(&caller, None)?;
         let mut found =
             Box::pin(self.explain_stored(&caller, &reader, request.into_inner())).await?;
         if let Some(mart) = &mut found.mart {
@@ -76,22 +85,23 @@ impl AdminService {
         }
         let table = match reader.rights().is_some() {
             // The reason why a mart is not built can quote a row.
-            true => {
-                self.table(caller.tenant.id, r.table.strip_suffix("__days").unwrap_or(&r.table))?
-            }
-            false => self.built_table(caller.tenant.id, &r.table).await?,
+            true => self
+                .base
+                .table(caller.tenant.id, r.table.strip_suffix("__days").unwrap_or(&r.table))?,
+            false => self.marts.built_table(caller.tenant.id, &r.table).await?,
         };
         reader.require_trace(table.layer, &table.name)?;
         match table.layer {
             Layer::Silver => self.explain_silver(caller.tenant.id, &table, &r).await,
             // Each chunk or vector derives from one Silver row.
-            Layer::Platinum if self.mart(caller.tenant.id, &table.name).is_err() => {
+            Layer::Platinum if self.marts.mart(caller.tenant.id, &table.name).is_err() => {
                 if table.subject.starts_with("gold.") {
                     let why =
                         format!("{0} indexes {1}; explain a row of {1}", table.name, table.subject);
                     return Err(Error::new(ErrorCode::InvalidArgument, why));
                 }
-                let rows = self.table(caller.tenant.id, &format!("silver.{}", table.subject))?;
+                let rows =
+                    self.base.table(caller.tenant.id, &format!("silver.{}", table.subject))?;
                 reader.require_trace(rows.layer, &rows.name)?;
                 self.explain_silver(caller.tenant.id, &rows, &r).await
             }
@@ -115,7 +125,7 @@ impl AdminService {
         table: &Table,
         r: &pb::ExplainRequest,
     ) -> Result<pb::ExplainResponse, Error> {
-        let session = self.engine().session(tenant, None)?;
+        let session = self.base.engine().session(tenant, None)?;
         let [key] = r.key.as_slice() else {
             return Err(Error::new(
                 ErrorCode::InvalidArgument,
@@ -199,7 +209,7 @@ impl AdminService {
         tenant: TenantId,
         address: RecordAddress,
     ) -> Result<pb::RecordOrigin, Error> {
-        let services = self.services();
+        let services = self.base.services();
         let mut out =
             pb::RecordOrigin { address: address.to_string(), ..pb::RecordOrigin::default() };
         let is_upload;
@@ -342,7 +352,7 @@ impl AdminService {
         if column.is_empty() {
             return Ok(String::new());
         }
-        let record = self.services().catalog.view().get::<Packs>(&pack.to_owned());
+        let record = self.base.services().catalog.view().get::<Packs>(&pack.to_owned());
         let Some(record) = record.map_err(Error::from)? else {
             return Ok(format!("pack {pack} is no longer stored"));
         };

@@ -11,20 +11,19 @@ use lakewright_server::auth::Action;
 use tonic::Request;
 
 use super::granted::granted;
-use super::{failed, json, row_limit, text};
-use crate::service::AdminService;
+use super::{ExplainHandler, failed, json, row_limit, text};
 
-impl AdminService {
+impl ExplainHandler {
     pub(crate) async fn explain_query(
         &self,
         request: Request<pb::ExplainQueryRequest>,
     ) -> Result<pb::ExplainResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::TraceValues)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::TraceValues)?;
         let r = request.into_inner();
         let row = decode(&r.row).ok_or_else(|| {
             invalid("`row` must be an uncompressed Arrow IPC stream with one row")
         })?;
-        let session = self.session_of(&caller, (r.snapshot > 0).then_some(r.snapshot))?;
+        let session = self.base.session_of(&caller, (r.snapshot > 0).then_some(r.snapshot))?;
         let planned = session.plan(&r.sql).await?;
         if !session.is_traceable(&planned)? {
             let message = "tracing a query requires TRACE, UNMASK and BYPASSRLS on all its tables";

@@ -10,8 +10,7 @@ use lakewright_query::marts::{Largest, TracedRows};
 use lakewright_query::{Planned, QuerySession};
 use serde_json::value::to_raw_value;
 
-use super::{failed, json, one_batch, text};
-use crate::service::AdminService;
+use super::{ExplainHandler, failed, json, one_batch, text};
 
 /// The column that ranks the rows of a metric.
 pub(super) const AMOUNT: &str = "_amount";
@@ -20,7 +19,7 @@ const MAX_RECORDS: usize = 100;
 /// Maximum payload bytes of each of them.
 const MAX_PAYLOAD: usize = 16 << 10;
 
-impl AdminService {
+impl ExplainHandler {
     /// Returns the largest rows of a query as the contributing rows, and their sources. `total` is
     /// the sum of `column` over all rows, if it is known.
     pub(super) async fn rows_and_sources(

@@ -14,25 +14,25 @@ use lakewright_query::QuerySession;
 use lakewright_server::auth::{Action, Principal, authorize};
 use tonic::Request;
 
+use super::MetricHandler;
 use super::why::plain;
 use crate::access::Caller;
 use crate::convert::time;
 use crate::pages::page;
-use crate::service::AdminService;
 
-impl AdminService {
+impl MetricHandler {
     pub(crate) async fn close_month(
         &self,
         request: Request<pb::CloseMonthRequest>,
     ) -> Result<pb::Closing, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::CloseMonths)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::CloseMonths)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
-        let by = self.requester(&caller, &r.request_id, &r)?;
-        if let Some(created) = self.services().catalog.previous_result(&by)? {
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
+        if let Some(created) = self.base.services().catalog.previous_result(&by)? {
             let revisions = self.closings(tenant, &r.month)?.into_iter();
             let stored = revisions.rev().find(|closing| closing.known_at < created.at);
             let stored = stored.ok_or_else(|| not_closed(&r.month))?;
-            return Ok(message(granted(&self.session_of(&caller, None)?, stored), true));
+            return Ok(message(granted(&self.base.session_of(&caller, None)?, stored), true));
         }
         let last = self.closings(tenant, &r.month)?.pop();
         let draft = Box::pin(self.next_closing(&caller, &r, last.as_ref())).await?;
@@ -45,7 +45,7 @@ impl AdminService {
             return Err(Error::new(ErrorCode::Conflict, message));
         }
         if let Some(command) = command {
-            self.make(&by, command).await?;
+            self.base.make(&by, command).await?;
             Box::pin(self.refresh_locked(tenant, &closing.locked)).await;
         }
         let mut answer = pb::Closing { digest, locked_rows: rows, ..message(closing, true) };
@@ -62,7 +62,7 @@ impl AdminService {
         last: Option<&Closing>,
     ) -> Result<Draft, Error> {
         let (principal, tenant) = (&caller.principal, caller.tenant.id);
-        let reader = self.session_of(caller, None)?;
+        let reader = self.base.session_of(caller, None)?;
         let mut metrics = r.metrics.clone();
         if let Some(last) = last {
             if !r.again {
@@ -82,18 +82,18 @@ impl AdminService {
             closed_by: principal.email.clone(),
             is_dry_run: r.dry_run,
         };
-        let admin = self.clone();
+        let handler = self.clone();
         let work = Box::pin(async move {
-            closing::compute(admin.services(), admin.engine(), &reader, request).await
+            closing::compute(handler.base.services(), handler.base.engine(), &reader, request).await
         });
-        self.services().work.clone().of_tenant(tenant, work).await
+        self.base.services().work.clone().of_tenant(tenant, work).await
     }
 
     /// Returns the metrics of a closing that still exist. Those of models that stay open are kept
     /// only if there are no others, because release 1.1 stored them without being asked.
     fn metrics_to_keep(&self, last: Closing) -> Result<Vec<String>, Error> {
         let definitions =
-            lakewright_metrics::for_tenant(&self.services().catalog.view(), last.tenant)?;
+            lakewright_metrics::for_tenant(&self.base.services().catalog.view(), last.tenant)?;
         let existing = last.figures.into_keys().filter(|name| definitions.metric(name).is_ok());
         let (open, closing): (Vec<String>, Vec<String>) = existing
             .partition(|name| definitions.metric(name).is_ok_and(|(model, _)| model.stays_open));
@@ -108,11 +108,11 @@ impl AdminService {
             return;
         }
         let marts = Vec::from_iter(locked.iter().map(|name| (Layer::Gold, name.clone())));
-        let admin = self.clone();
+        let handler = self.clone();
         let work = Box::pin(async move {
-            make_current(admin.services(), admin.engine(), tenant, &marts).await
+            make_current(handler.base.services(), handler.base.engine(), tenant, &marts).await
         });
-        if let Err(e) = self.services().work.clone().of_tenant(tenant, work).await {
+        if let Err(e) = self.base.services().work.clone().of_tenant(tenant, work).await {
             tracing::warn!(error = e.redacted(), "cannot refresh the marts of a closed month");
         }
     }
@@ -124,13 +124,13 @@ impl AdminService {
         let wants_totals =
             request.get_ref().month.is_empty() && !request.get_ref().metrics.is_empty();
         let action = if wants_totals { Action::RunQueries } else { Action::CloseMonths };
-        let caller = self.caller(&request, &request.get_ref().tenant, action)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, action)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
-        let (reader, has_month) = (self.session_of(&caller, None)?, !r.month.is_empty());
+        let (reader, has_month) = (self.base.session_of(&caller, None)?, !r.month.is_empty());
         let all = if has_month {
             self.closings(tenant, &r.month)?
         } else {
-            let all = self.services().catalog.view().scan::<Closings>(&tenant)?;
+            let all = self.base.services().catalog.view().scan::<Closings>(&tenant)?;
             all.into_iter().map(|(_, closing)| closing).collect()
         };
         if has_month && all.is_empty() {
@@ -156,23 +156,25 @@ impl AdminService {
         &self,
         request: Request<pb::ReopenMonthRequest>,
     ) -> Result<pb::ReopenMonthResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::CloseMonths)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::CloseMonths)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         // A repeated request would write another file, so it is recognized by its message.
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
         let mut deleted = Vec::new();
-        if self.services().catalog.previous_result(&by)?.is_none() {
-            let reader = Box::new(self.session_of(&caller, None)?);
+        if self.base.services().catalog.previous_result(&by)?.is_none() {
+            let reader = Box::new(self.base.session_of(&caller, None)?);
             let mut locked = BTreeSet::new();
             for closing in self.closings(tenant, &r.month)? {
                 self.may_replace(&caller.principal, &closing)?;
                 locked.extend(closing.locked.iter().cloned());
                 deleted.push(message(granted(&reader, closing), true));
             }
-            self.make(&by, closing::reopen(self.services(), tenant, &r.month).await?).await?;
+            self.base
+                .make(&by, closing::reopen(self.base.services(), tenant, &r.month).await?)
+                .await?;
             Box::pin(self.refresh_locked(tenant, &locked)).await;
         }
-        let remaining = self.services().catalog.view().scan::<Closings>(&tenant)?;
+        let remaining = self.base.services().catalog.view().scan::<Closings>(&tenant)?;
         let locking = remaining.into_iter().rfind(|(_, closing)| !closing.locked.is_empty());
         let locked_by = locking.map(|(_, closing)| closing.month).filter(|month| *month > r.month);
         Ok(pb::ReopenMonthResponse { deleted, locked_by: locked_by.unwrap_or_default() })
@@ -181,7 +183,7 @@ impl AdminService {
     /// Returns the message of a closing with the time of its last check.
     fn with_check(&self, closing: Closing, with_figures: bool) -> Result<pb::Closing, Error> {
         let key = (closing.tenant, closing.month.clone());
-        let checked = self.services().catalog.view().get::<CheckedMonths>(&key)?;
+        let checked = self.base.services().catalog.view().get::<CheckedMonths>(&key)?;
         let checked_at = checked.filter(|c| c.known_at == closing.known_at).map(|c| time(c.at));
         Ok(pb::Closing { checked_at, ..message(closing, with_figures) })
     }
@@ -189,13 +191,14 @@ impl AdminService {
     /// Returns the revisions of a month, oldest first.
     fn closings(&self, tenant: TenantId, month: &str) -> Result<Vec<Closing>, Error> {
         closing::first_day(month)?;
-        let found = self.services().catalog.view().scan::<Closings>(&(tenant, month.to_owned()))?;
+        let found =
+            self.base.services().catalog.view().scan::<Closings>(&(tenant, month.to_owned()))?;
         Ok(found.into_iter().map(|(_, closing)| closing).collect())
     }
 
     fn may_replace(&self, principal: &Principal, closing: &Closing) -> Result<(), Error> {
         let Closing { tenant, month, closed_by, .. } = closing;
-        let user = self.user(principal.tenant_id, &principal.user_id.to_string())?;
+        let user = self.base.user(principal.tenant_id, &principal.user_id.to_string())?;
         if user.is_known_as(closed_by) || authorize(principal, Action::ManagePacks, *tenant).is_ok()
         {
             return Ok(());

@@ -9,16 +9,16 @@ use lakewright_server::auth::Action;
 use lakewright_storage::nearest::suggestion;
 use tonic::Request;
 
+use super::MetricHandler;
 use crate::access::Caller;
 use crate::pages::page;
-use crate::service::AdminService;
 
-impl AdminService {
+impl MetricHandler {
     pub(crate) async fn list_metrics(
         &self,
         request: Request<pb::ListMetricsRequest>,
     ) -> Result<pb::ListMetricsResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let definitions = self.metric_definitions(&caller, &request.get_ref().model).await?;
         let wanted = &request.get_ref().model;
         if !wanted.is_empty() && definitions.model(wanted).is_none() {
@@ -27,7 +27,7 @@ impl AdminService {
             return Err(Error::new(ErrorCode::NotFound, message));
         }
         let (mut metrics, mut models) = (Vec::new(), Vec::new());
-        let session = self.listing(&caller)?;
+        let session = self.base.listing(&caller)?;
         for model in definitions.models.iter().filter(|m| wanted.is_empty() || m.name == *wanted) {
             if session.as_ref().is_some_and(|own| own.require_model(&model.name).is_err()) {
                 continue;
@@ -47,10 +47,10 @@ impl AdminService {
         &self,
         request: Request<pb::GetMetricRequest>,
     ) -> Result<pb::GetMetricResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let definitions = self.metric_definitions(&caller, &request.get_ref().metric).await?;
         let (model, metric) = definitions.metric(&request.get_ref().metric)?;
-        self.listing(&caller)?.map_or(Ok(()), |own| own.require_model(&model.name))?;
+        self.base.listing(&caller)?.map_or(Ok(()), |own| own.require_model(&model.name))?;
         Ok(pb::GetMetricResponse {
             metric: Some(metric_message(model, metric)),
             model: Some(model_message(model, &definitions.calendar)),
@@ -65,14 +65,14 @@ impl AdminService {
         caller: &Caller,
         name: &str,
     ) -> Result<Arc<Definitions>, Error> {
-        let (admin, tenant, name) = (self.clone(), caller.tenant.id, name.to_owned());
-        let listing = self.listing(caller)?;
+        let (handler, tenant, name) = (self.clone(), caller.tenant.id, name.to_owned());
+        let listing = self.base.listing(caller)?;
         let read = move || match listing {
             Some(session) => session.definitions_for(&name),
             None if lakewright_metrics::TableModelName::parse(&name).is_some() => {
-                admin.engine().session(tenant, None)?.definitions_for(&name)
+                handler.base.engine().session(tenant, None)?.definitions_for(&name)
             }
-            None => lakewright_metrics::for_tenant(&admin.services().catalog.view(), tenant)
+            None => lakewright_metrics::for_tenant(&handler.base.services().catalog.view(), tenant)
                 .map_err(Error::from),
         };
         tokio::task::spawn_blocking(read)

@@ -12,32 +12,32 @@ use lakewright_server::auth::Action;
 use serde_json::Value;
 use tonic::Request;
 
+use super::MetricHandler;
 use crate::convert::time;
-use crate::service::AdminService;
 
 /// Default number of rows per part.
 const DEFAULT_ROWS: u32 = 20;
 /// Maximum number of rows per part.
 const MAX_ROWS: u32 = 1_000;
 
-impl AdminService {
+impl MetricHandler {
     pub(crate) async fn explain_metric_change(
         &self,
         request: Request<pb::ExplainMetricChangeRequest>,
     ) -> Result<pb::MetricChange, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::TraceValues)?;
-        let (r, tenant, services) = (request.into_inner(), caller.tenant.id, self.services());
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::TraceValues)?;
+        let (r, tenant, services) = (request.into_inner(), caller.tenant.id, self.base.services());
         if r.limit > MAX_ROWS {
             let message =
                 format!("the limit is at most {MAX_ROWS}; select fewer rows with --where");
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
         let limit = if r.limit == 0 { DEFAULT_ROWS } else { r.limit } as usize;
-        let reader = Box::new(self.session_of(&caller, None)?);
+        let reader = Box::new(self.base.session_of(&caller, None)?);
         reader.require_for_metric(Privilege::Trace, &r.metric)?;
         reader.require_own_rows(&r.metric, &r.filters).await?;
         let definitions = reader.definitions_for(&r.metric)?;
-        let session = self.engine().session(tenant, None)?;
+        let session = self.base.engine().session(tenant, None)?;
         let since = parse_instant(&r.since, &definitions.calendar)?;
         let until = match r.until.as_str() {
             "" => session.present()?,

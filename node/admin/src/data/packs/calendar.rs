@@ -9,8 +9,8 @@ use lakewright_server::auth::Action;
 use lakewright_storage::pack::{CALENDAR, ChosenCalendar};
 use tonic::Request;
 
+use super::PackHandler;
 use super::settings::Files;
-use crate::service::AdminService;
 
 fn changed(old: &Calendar, request: &pb::ConfigureCalendarRequest) -> Calendar {
     let zone = Some(request.zone.trim()).filter(|zone| !zone.is_empty());
@@ -33,7 +33,7 @@ fn checked(Calendar { zone, fiscal_year_starts }: Calendar) -> Result<ChosenCale
     }
 }
 
-impl AdminService {
+impl PackHandler {
     pub(crate) async fn configure_calendar(
         &self,
         request: Request<pb::ConfigureCalendarRequest>,
@@ -41,12 +41,12 @@ impl AdminService {
         let r = request.get_ref();
         let is_read = r.zone.is_empty() && r.fiscal_year_starts == 0;
         let action = if is_read { Action::ReadPacks } else { Action::ManagePacks };
-        let caller = self.caller(&request, &r.tenant, action)?;
+        let caller = self.base.caller(&request, &r.tenant, action)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         let current = self.calendar(tenant)?;
         if changed(&current, &r) != current {
             checked(changed(&current, &r))?;
-            let by = self.requester(&caller, "", &r)?;
+            let by = self.base.requester(&caller, "", &r)?;
             Box::pin(self.pin_saved_pack(&by, tenant)).await?;
             let by = by.expecting(Resource::Pin(tenant, SAVED_PACK.to_owned()).at(&r.etag));
             // The plan of the new version checks that no other pack sets other values.
@@ -66,6 +66,6 @@ impl AdminService {
     }
 
     fn calendar(&self, tenant: TenantId) -> Result<Calendar, Error> {
-        Ok(self.engine().session(tenant, None)?.definitions()?.calendar.clone())
+        Ok(self.base.engine().session(tenant, None)?.definitions()?.calendar.clone())
     }
 }

@@ -12,7 +12,7 @@ use lakewright_query::LoadedPack;
 use lakewright_storage::pack::draft::{ENTITIES, inherit};
 use lakewright_storage::pack::{Entity, Pack};
 
-use crate::service::AdminService;
+use super::PackHandler;
 
 /// The objects that a pack version without some columns would break.
 #[derive(Default)]
@@ -23,7 +23,7 @@ pub(crate) struct ColumnUsers {
     pub by_wildcard: bool,
 }
 
-impl AdminService {
+impl PackHandler {
     /// Restates a pack's decisions if it would lose those of the pinned version. Returns whether
     /// the files changed.
     pub(super) fn restate_decisions(
@@ -35,11 +35,19 @@ impl AdminService {
         let Some(file) = files.iter_mut().find(|file| file.path == ENTITIES) else {
             return Ok(false);
         };
-        let catalog = &self.services().catalog;
+        let catalog = &self.base.services().catalog;
         let pin =
             |tenant: TenantId| catalog.view().get::<PackPins>(&(tenant, pack.name().to_owned()));
         let Some(hash) = tenant.map(pin).transpose()?.flatten() else { return Ok(false) };
-        if !self.services().packs.pack(catalog, &hash)?.entities().iter().any(Entity::is_inferred) {
+        if !self
+            .base
+            .services()
+            .packs
+            .pack(catalog, &hash)?
+            .entities()
+            .iter()
+            .any(Entity::is_inferred)
+        {
             return Ok(false);
         }
         let mut pinned = catalog.view().get::<Packs>(&hash)?.into_iter().flat_map(|of| of.files);
@@ -58,7 +66,7 @@ impl AdminService {
         pack: &Arc<LoadedPack>,
         columns: &[String],
     ) -> Result<ColumnUsers, Error> {
-        let (views, mut users) = (self.views(table.tenant_id)?, ColumnUsers::default());
+        let (views, mut users) = (self.base.views(table.tenant_id)?, ColumnUsers::default());
         let names_column = |sql: &str| {
             let mut words = sql.split(|c: char| !c.is_alphanumeric() && c != '_');
             words.any(|word| columns.contains(&word.to_lowercase()))
@@ -79,7 +87,7 @@ impl AdminService {
         name: &str,
         undo: &mut Undo,
     ) -> Result<(), Error> {
-        let services = self.services();
+        let services = self.base.services();
         let table = services.catalog.view().table_by_name(tenant, Layer::Silver, name)?;
         let Some((table, hash)) = table.zip(undo.pack()) else { return Ok(()) };
         let old =
@@ -91,7 +99,7 @@ impl AdminService {
         };
         let (mut dropped, remaining) = (columns(&old), columns(&new.pack));
         dropped.retain(|column| !remaining.contains(column));
-        if dropped.is_empty() || self.views(tenant)?.all.is_empty() {
+        if dropped.is_empty() || self.base.views(tenant)?.all.is_empty() {
             return Ok(());
         }
         let users = self.column_users(&table, &new, &dropped).await?;

@@ -6,7 +6,7 @@ use lakewright_proto::{Error, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_server::packs::BUILTIN;
 
-use crate::service::AdminService;
+use super::PackHandler;
 
 const FEEDS: &str = "aws-feeds";
 const USAGE: &str = "aws-usage";
@@ -19,7 +19,7 @@ pub(crate) fn builtin_files(name: &str) -> Vec<pb::PackFile> {
         .collect()
 }
 
-impl AdminService {
+impl PackHandler {
     /// Pins the usage pack after `pack`, unless the tenant has a version or a copy of it.
     /// Returns notices.
     pub(super) async fn pin_companion(
@@ -31,7 +31,7 @@ impl AdminService {
         if pack.pack.name() != FEEDS || !pack.is_builtin(BUILTIN) {
             return Ok(Vec::new());
         }
-        let has_usage = self.engine().packs(tenant)?.iter().any(|other| {
+        let has_usage = self.base.engine().packs(tenant)?.iter().any(|other| {
             other.pack.name() == USAGE
                 || other.pack.entities().iter().any(|e| e.table() == "daily_usage")
         });

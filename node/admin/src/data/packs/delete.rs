@@ -8,14 +8,14 @@ use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::{Advise as _, CommitSeq, Error, ErrorCode, Step, TenantId};
 use lakewright_storage::Result;
 
+use super::PackHandler;
 use crate::access::{Caller, not_found};
-use crate::delete::DeletionPlan;
-use crate::service::AdminService;
+use crate::deletion_plan::DeletionPlan;
 
 /// Commits read per catalog view, so that the scan does not block writes.
 const SLICE: usize = 1_024;
 
-impl AdminService {
+impl PackHandler {
     pub(crate) async fn plan_pack_deletion(
         &self,
         caller: &Caller,
@@ -27,9 +27,10 @@ impl AdminService {
             return Err(not_found(format_args!("pack {name:?} loaded by this tenant")));
         }
         let tenant_filter =
-            (caller.tenant.id != self.services().cluster.system_tenant).then_some(tenant);
+            (caller.tenant.id != self.base.services().cluster.system_tenant).then_some(tenant);
         let hash = pack.hash.clone();
         let response = self
+            .base
             .services()
             .read_catalog(move |catalog| Ok(find_dependent_table(catalog, tenant_filter, &hash)?))
             .await;

@@ -16,34 +16,35 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Request;
 
+use super::PackHandler;
 use super::review::Requested;
 use crate::access::not_found;
 use crate::convert;
 use crate::follow::{StreamItem, failure, follow};
-use crate::service::AdminService;
 
 /// Default records per entity for a diff.
 const RECORDS: u64 = 1_000_000;
 /// Default records per entity for a drift check.
 const DRIFT_RECORDS: u64 = 20_000;
 
-impl AdminService {
+impl PackHandler {
     pub(crate) async fn diff_pack(
         &self,
         request: Request<pb::DiffPackRequest>,
     ) -> Result<ReceiverStream<StreamItem<pb::DiffPackProgress>>, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let r = request.into_inner();
         let tenant = caller.tenant.id;
         let Requested { hash, pack, notices } = self.requested(tenant, &r.pack, r.files)?;
-        let turn = self.acquire_verify_permit(tenant).await?;
-        let proposal = Proposal::of(tenant, &Candidate::new(self.services(), tenant, &pack)?);
+        let turn = self.verifications.acquire_verify_permit(tenant).await?;
+        let proposal = Proposal::of(tenant, &Candidate::new(self.base.services(), tenant, &pack)?);
         let definitions = self.definition_changes(&proposal).await?;
         let ask =
             DiffRequest { proposal, records: if r.records == 0 { RECORDS } else { r.records } };
         let (sender, updates) = mpsc::channel(4);
-        let (services, options) = (Arc::clone(self.services()), self.engine().options().clone());
-        self.services().work.spawn(async move {
+        let (services, options) =
+            (Arc::clone(self.base.services()), self.base.engine().options().clone());
+        self.base.services().work.spawn(async move {
             let work =
                 |progress: Arc<_>| async move { diff(&services, &options, &ask, &progress).await };
             let last = |update, report| pb::DiffPackProgress {
@@ -66,13 +67,14 @@ impl AdminService {
         &self,
         proposal: &Proposal,
     ) -> Result<pb::DiffPackReport, Error> {
-        let turn = self.acquire_verify_permit(proposal.tenant).await?;
+        let turn = self.verifications.acquire_verify_permit(proposal.tenant).await?;
         let ask = DiffRequest { proposal: proposal.clone(), records: RECORDS };
-        let (services, options) = (Arc::clone(self.services()), self.engine().options().clone());
+        let (services, options) =
+            (Arc::clone(self.base.services()), self.base.engine().options().clone());
         // Dropping the receiver stops the diff, which then deletes its scratch files.
         let (progress, _receiver) = watch::channel(Progress::default());
         let (sender, result) = oneshot::channel();
-        self.services().work.spawn(async move {
+        self.base.services().work.spawn(async move {
             let report = diff(&services, &options, &ask, &progress).await;
             drop(turn);
             // The caller may have disconnected.
@@ -88,11 +90,13 @@ impl AdminService {
         &self,
         request: Request<pb::GetPackDriftRequest>,
     ) -> Result<pb::GetPackDriftResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let r = request.into_inner();
         let entity = Some(r.entity.as_str()).filter(|e| !e.is_empty());
         let records = if r.records == 0 { DRIFT_RECORDS } else { r.records };
-        let found = drift(self.services(), self.engine(), caller.tenant.id, entity, records).await;
+        let found =
+            drift(self.base.services(), self.base.engine(), caller.tenant.id, entity, records)
+                .await;
         let found = found.map_err(|e| failure("drift check", e))?;
         if let Some(name) = entity.filter(|_| found.is_empty()) {
             return Err(not_found(format_args!("entity {name:?} in the tenant's packs")));

@@ -12,21 +12,20 @@ use lakewright_catalog::records::Alert;
 use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, Step, TenantId, boxed};
 use lakewright_storage::pack::{FieldDef, FieldType, Pack};
 
-use super::new_record;
 use super::store::require_allowed;
-use crate::service::AdminService;
+use super::{PackHandler, new_record};
 
-impl AdminService {
+impl PackHandler {
     /// Serves the node's readers until they stop. Each waits for at most one update.
     #[boxed]
-    pub async fn watch_pack_updates(self) {
-        let services = self.services();
+    pub async fn watch_pack_updates(self: Arc<Self>) {
+        let services = self.base.services();
         let next = || services.stop_fetching.run_until_cancelled(services.pack_updates.next());
         while let Some((update, mut done)) = next().await.flatten() {
-            let admin = self.clone();
+            let handler = self.clone();
             services.work.spawn(async move {
                 let result = tokio::select! {
-                    result = Box::pin(admin.update_pack(update)) => result,
+                    result = Box::pin(handler.update_pack(update)) => result,
                     () = done.closed() => return,
                 };
                 // The reader may have stopped.
@@ -37,14 +36,14 @@ impl AdminService {
 
     async fn update_pack(&self, update: PackUpdate) -> Result<(), Error> {
         let PackUpdate { run, replaces, files } = update;
-        let (tenant, catalog) = (run.tenant_id, &self.services().catalog);
+        let (tenant, catalog) = (run.tenant_id, &self.base.services().catalog);
         let files = files.into_iter().map(|(path, content)| pb::PackFile { path, content });
         let pack = self.pack_or_files(tenant, "", files.collect())?;
         require_allowed(&self.plan(tenant, &pack).await?.1.plan)?;
         Box::pin(self.require_exact_values(tenant, &replaces, &pack.pack)).await?;
         let warnings = self.text_key_warnings(tenant, &pack.pack)?;
         catalog.propose("node", Command::PutPack(new_record(&pack, tenant))).await?;
-        pin_for_run(self.services(), &run, &replaces, pack.pack.hash()).await?;
+        pin_for_run(self.base.services(), &run, &replaces, pack.pack.hash()).await?;
         self.after_pin(tenant, &pack).await;
         for message in warnings {
             let about = Alert::new(tenant, "schema_changed", pack.pack.name(), message);
@@ -62,7 +61,7 @@ impl AdminService {
         old: &str,
         new: &Pack,
     ) -> Result<(), Error> {
-        let (services, new) = (self.services(), Arc::new(new.clone()));
+        let (services, new) = (self.base.services(), Arc::new(new.clone()));
         let old = services.packs.pack(&services.catalog, old)?;
         for (was, entity) in old.entities().iter().zip(new.entities()) {
             let is_rounded = |name: &str| {
@@ -103,11 +102,11 @@ impl AdminService {
         for entity in new.entities() {
             let name = entity.table();
             let table =
-                self.services().catalog.view().table_by_name(tenant, Layer::Silver, name)?;
+                self.base.services().catalog.view().table_by_name(tenant, Layer::Silver, name)?;
             let table =
                 table.filter(|table| entity.text_key_repair(table.key_types.as_deref()).is_some());
             let Some(hash) = table.and_then(|table| table.pack) else { continue };
-            let old = self.services().packs.pack(&self.services().catalog, &hash)?;
+            let old = self.base.services().packs.pack(&self.base.services().catalog, &hash)?;
             if old
                 .entities()
                 .iter()

@@ -18,9 +18,9 @@ use lakewright_storage::table::stored_schema::decode_schema;
 use tokio_util::task::AbortOnDropHandle;
 use tonic::Request;
 
-use crate::service::AdminService;
+use super::PackHandler;
 
-impl AdminService {
+impl PackHandler {
     pub(crate) async fn infer_pack(
         &self,
         request: Request<pb::InferPackRequest>,
@@ -36,10 +36,11 @@ impl AdminService {
         pack: Option<String>,
         table_names: &[(String, String)],
     ) -> Result<pb::InferPackResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
-        let record = self.connector(caller.tenant.id, &r.connector)?;
-        let source = build_source(self.services(), &record)?;
+        let record = self.base.connector(caller.tenant.id, &r.connector)?;
+        let source = build_source(self.base.services(), &record)?;
         let name = record.name;
         let unreadable = {
             let name = name.clone();
@@ -57,10 +58,11 @@ impl AdminService {
             }
             true => {
                 let found = source.discover().await.map_err(&unreadable)?;
-                stream_names(self.services(), caller.tenant.id, &found)?
+                stream_names(self.base.services(), caller.tenant.id, &found)?
             }
         };
-        let (asked, packs) = (Nested::parse(&r.nested)?, self.engine().packs(caller.tenant.id)?);
+        let (asked, packs) =
+            (Nested::parse(&r.nested)?, self.base.engine().packs(caller.tenant.id)?);
         let with_mode = |stream: String| {
             let recorded = packs.iter().find_map(|of| of.pack.entities_for(&stream).next());
             let mode = asked.or(recorded.map(|entity| entity.decisions().nested));
@@ -69,7 +71,7 @@ impl AdminService {
         let streams: Vec<_> = streams.into_iter().map(with_mode).collect();
         let looking = {
             let source = Arc::clone(&source);
-            self.services().work.spawn(async move { source::tables(&*source, &streams).await })
+            self.base.services().work.spawn(async move { source::tables(&*source, &streams).await })
         };
         let tables = AbortOnDropHandle::new(looking).await;
         let tables = tables.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
@@ -124,7 +126,7 @@ impl AdminService {
                 let name = old.map_or(table.name.as_str(), |old| old.entity.table());
                 // The new columns and tables are also built from records that the source has lost.
                 if old.is_some_and(|old| Some(old.entity.decisions().nested) < asked) {
-                    let services = self.services();
+                    let services = self.base.services();
                     let earlier = services.catalog.view().table_by_name(
                         caller.tenant.id,
                         Layer::Silver,
@@ -154,12 +156,15 @@ impl AdminService {
         pack: &mut String,
     ) -> Result<Vec<Stored>, Error> {
         let mut found = Vec::new();
-        for pinned in self.engine().packs(tenant)?.iter() {
+        for pinned in self.base.engine().packs(tenant)?.iter() {
             for entity in pinned.pack.roots().filter(|entity| entity.is_inferred()) {
                 let name = entity.table();
                 let is_sampled = sampled.iter().any(|of| entity.streams() == [of.stream.as_str()]);
-                let table =
-                    self.services().catalog.view().table_by_name(tenant, Layer::Silver, name)?;
+                let table = self.base.services().catalog.view().table_by_name(
+                    tenant,
+                    Layer::Silver,
+                    name,
+                )?;
                 let is_established = table.is_some_and(|table| table.files > 0)
                     || entity.name() != name
                     || !entity.known().is_empty()
@@ -178,7 +183,7 @@ impl AdminService {
     /// Gives new columns their native types, and keeps the types of stored columns where the
     /// inferred ones could not replace them.
     fn keep_stored_types(&self, tenant: TenantId, table: &mut Table) -> Result<(), Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let stored = view.table_by_name(tenant, Layer::Silver, &table.name)?;
         let has_files = stored.as_ref().is_some_and(|stored| stored.files > 0);
         let schema = stored.map(|of| decode_schema(&of.name, &of.schema_ipc)).transpose()?;

@@ -1,6 +1,7 @@
 //! Pack RPCs.
 
 pub(crate) mod adapt;
+pub(crate) mod builtin;
 mod calendar;
 mod columns;
 pub(crate) mod companion;
@@ -36,23 +37,33 @@ use lakewright_storage::pack::{
 };
 use tonic::Request;
 
+use super::tables::TableHandler;
+use super::verifications::Verifications;
 use crate::access::not_found;
+use crate::base::Base;
 use crate::convert;
 use crate::pages::page;
-use crate::service::AdminService;
 
 /// The system tenant, whose packs are available to all tenants.
 const SYSTEM_TENANT: &str = "system";
 
-impl AdminService {
+/// Handles the calls on packs.
+#[derive(Clone)]
+pub struct PackHandler {
+    pub(crate) base: Arc<Base>,
+    pub(crate) tables: Arc<TableHandler>,
+    pub(crate) verifications: Arc<Verifications>,
+}
+
+impl PackHandler {
     pub(crate) async fn load_pack(
         &self,
         request: Request<pb::LoadPackRequest>,
     ) -> Result<pb::LoadPackResponse, Error> {
         let pin = request.get_ref().pin_tenant.clone();
-        let caller = self.caller(&request, &pin, Action::ManagePacks)?;
+        let caller = self.base.caller(&request, &pin, Action::ManagePacks)?;
         let mut r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
         if r.files.is_empty() {
             r.files = companion::builtin_files(&r.name);
         }
@@ -67,8 +78,9 @@ impl AdminService {
         }
         let pack = &loaded.pack;
         let hash = pack.hash().to_owned();
-        let stored = self.services().catalog.view().get::<Packs>(&hash).map_err(Error::from)?;
-        let first = self.services().catalog.previous_result(&by)?;
+        let stored =
+            self.base.services().catalog.view().get::<Packs>(&hash).map_err(Error::from)?;
+        let first = self.base.services().catalog.previous_result(&by)?;
         // On a retry, a pack stored by the original request does not count as pre-existing.
         let existed = stored.is_some_and(|p| {
             p.tenants.contains(&caller.tenant.id)
@@ -86,7 +98,7 @@ impl AdminService {
         let mut notices = Vec::new();
         if !r.check_only {
             if pin.is_empty() {
-                self.make(&by, Command::PutPack(record.clone())).await?;
+                self.base.make(&by, Command::PutPack(record.clone())).await?;
                 if existed && self.pack(caller.tenant.id, pack.name())?.hash != hash {
                     notices.push(format!(
                         "the name {} selects a version that was stored later; pin this one by its \
@@ -115,7 +127,7 @@ impl AdminService {
         request: Request<pb::GetPackRequest>,
     ) -> Result<pb::GetPackResponse, Error> {
         let requested = request.get_ref().clone();
-        let caller = self.caller(&request, &requested.tenant, Action::ReadPacks)?;
+        let caller = self.base.caller(&request, &requested.tenant, Action::ReadPacks)?;
         let pinned = self.pinned_version(caller.tenant.id, &requested.pack)?;
         let pinned = pinned.as_ref().filter(|_| requested.prefer_pinned).map(|own| own.pack.hash());
         let record = self.pack(caller.tenant.id, pinned.unwrap_or(&requested.pack))?;
@@ -130,7 +142,7 @@ impl AdminService {
     }
 
     fn pack_message(&self, record: &Record, principal: &Principal) -> Result<pb::Pack, Error> {
-        let catalog = &self.services().catalog;
+        let catalog = &self.base.services().catalog;
         // A pack can be pinned by the tenants that loaded it, or by any tenant if it is shared.
         let may_pin = match self.is_shared(record)? {
             _ if !principal.is_system_admin => vec![principal.tenant_id],
@@ -182,7 +194,8 @@ impl AdminService {
     /// Returns the tenant's packs and the shared packs.
     fn packs_of(&self, tenant: TenantId) -> Result<Vec<Record>, Error> {
         let mut found = Vec::new();
-        self.services()
+        self.base
+            .services()
             .catalog
             .each::<Packs>(&(), |_, pack| found.push(pack))
             .map_err(Error::from)?;
@@ -195,6 +208,7 @@ impl AdminService {
 
     fn system_tenant(&self) -> Result<Option<TenantId>, Error> {
         Ok(self
+            .base
             .services()
             .catalog
             .view()
@@ -213,10 +227,11 @@ impl AdminService {
         request: Request<pb::ListPacksRequest>,
     ) -> Result<pb::ListPacksResponse, Error> {
         let principal =
-            self.caller(&request, &request.get_ref().tenant, Action::ReadPacks)?.principal;
+            self.base.caller(&request, &request.get_ref().tenant, Action::ReadPacks)?.principal;
         let r = request.into_inner();
         let packs = if principal.is_system_admin && r.tenant.is_empty() {
-            self.services()
+            self.base
+                .services()
                 .catalog
                 .view()
                 .all::<Packs>()
@@ -225,7 +240,7 @@ impl AdminService {
                 .map(|(_, p)| p)
                 .collect()
         } else {
-            self.packs_of(self.tenant(&principal, &r.tenant)?.id)?
+            self.packs_of(self.base.tenant(&principal, &r.tenant)?.id)?
         };
         let key = |p: &Record| pages::key(&[&pages::newest_first(p.created_at), &p.hash]);
         let (rows, next_page_token) = page(packs, r.page_size, &r.page_token, key)?;
@@ -238,9 +253,9 @@ impl AdminService {
         &self,
         request: Request<pb::PinPackRequest>,
     ) -> Result<pb::PinPackResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let r = request.into_inner();
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
         let mut record = self.pack(caller.tenant.id, &r.pack)?;
         let mut files: Vec<_> = record
             .files
@@ -255,7 +270,7 @@ impl AdminService {
         let by =
             by.expecting(Resource::Pin(caller.tenant.id, pack.pack.name().to_owned()).at(&r.etag));
         // Changes of table names precede the pin.
-        self.services().catalog.condition(by.id(), by.expected.as_ref())?;
+        self.base.services().catalog.condition(by.id(), by.expected.as_ref())?;
         let stores = (pack.pack.hash() != record.hash).then(|| by.step("store"));
         if stores.is_some() {
             // The tenant's exchange rates produce a distinct version.
@@ -282,14 +297,14 @@ impl AdminService {
         check_only: bool,
     ) -> Result<Vec<PackFault>, Error> {
         // A shared pack can extend packs that only other tenants have pinned.
-        let is_shared = tenant == self.services().cluster.system_tenant && !check_only;
+        let is_shared = tenant == self.base.services().cluster.system_tenant && !check_only;
         if is_shared {
             return Ok(Vec::new());
         }
         let has_metrics =
             pack.files.iter().any(|(path, _)| lakewright_metrics::is_metrics_file(path));
         let faults = {
-            let (view, files) = (self.services().catalog.view(), &pack.files);
+            let (view, files) = (self.base.services().catalog.view(), &pack.files);
             let mut faults = Vec::new();
             if has_metrics {
                 faults = lakewright_metrics::check(&view, tenant, files, &[])?;
@@ -302,8 +317,8 @@ impl AdminService {
         if !faults.is_empty() || !check_only || !has_metrics {
             return Ok(faults);
         }
-        let proposal = Proposal::of(tenant, &Candidate::new(self.services(), tenant, pack)?);
-        proposal.session(self.engine())?.check_metrics(pack).await
+        let proposal = Proposal::of(tenant, &Candidate::new(self.base.services(), tenant, pack)?);
+        proposal.session(self.base.engine())?.check_metrics(pack).await
     }
 
     /// Pins a version. With `stores`, it is stored once it has passed the checks.
@@ -318,17 +333,17 @@ impl AdminService {
             let action = format!("restore views from pack {}", pack.pack.hash());
             Box::pin(self.pin_views(by, tenant, &change, action)).await?;
             if let Some(by) = stores {
-                self.make(by, Command::PutPack(new_record(pack, tenant))).await?;
+                self.base.make(by, Command::PutPack(new_record(pack, tenant))).await?;
             }
             return Ok(pb::PlanPackResponse::default());
         }
         let (tables, planned) = self.plan(tenant, pack).await?;
         store::require_allowed(&planned.plan)?;
         if let Some(by) = stores {
-            self.make(by, Command::PutPack(new_record(pack, tenant))).await?;
+            self.base.make(by, Command::PutPack(new_record(pack, tenant))).await?;
         }
         let command = Command::PinPack { tenant, hash: pack.pack.hash().to_owned(), tables };
-        self.make(by, command).await?;
+        self.base.make(by, command).await?;
         self.after_pin(tenant, pack).await;
         Ok(planned)
     }
@@ -386,7 +401,7 @@ impl AdminService {
         };
         let Some(tenant) = tenant else { return Ok(Ok(pack)) };
         let mut given = {
-            let view = self.services().catalog.view();
+            let view = self.base.services().catalog.view();
             let pinned =
                 view.get::<PackPins>(&(tenant, pack.name().to_owned())).map_err(Error::from)?;
             let record = pinned
@@ -404,7 +419,7 @@ impl AdminService {
         given.retain(|f| f.path != FOLLOWED_RATES || files.iter().all(|own| own.path != RATES));
         given.extend(settings.map(|content| PackFile { path: SETTINGS.to_owned(), content }));
         given.retain(|f| files.iter().all(|own| own.path != f.path));
-        let adaptation = adapt::file(&self.services().catalog.view(), tenant, &pack)?;
+        let adaptation = adapt::file(&self.base.services().catalog.view(), tenant, &pack)?;
         if given.is_empty() && adaptation.is_none() {
             return Ok(Ok(pack));
         }

@@ -6,11 +6,10 @@ use lakewright_proto::{Error, Layer, invalid};
 use lakewright_query::LoadedPack;
 use lakewright_storage::pack::{ADAPTATION, Adaptation, Pack};
 
-use super::{adapt, new_record};
+use super::{PackHandler, adapt, new_record};
 use crate::access::Caller;
-use crate::service::AdminService;
 
-impl AdminService {
+impl PackHandler {
     /// Frees the names of a pack's tables. Returns a notice for each built-in table that gave way.
     pub(super) async fn free_table_names(
         &self,
@@ -18,7 +17,7 @@ impl AdminService {
         pack: &LoadedPack,
     ) -> Result<Vec<String>, Error> {
         let mut notices = Vec::new();
-        if !pack.has_builtin_name(self.engine().options().builtin) {
+        if !pack.has_builtin_name(self.base.engine().options().builtin) {
             for entity in pack.pack.entities() {
                 let freed = self.free_table_name(caller, entity.table(), Some(entity.name()));
                 notices.extend(Box::pin(freed).await?);
@@ -35,21 +34,22 @@ impl AdminService {
         entity: Option<&str>,
     ) -> Result<Option<String>, Error> {
         let (tenant, by) = (caller.tenant.id, &caller.principal);
-        let table = self.services().catalog.view().table_by_name(tenant, Layer::Silver, name)?;
+        let table =
+            self.base.services().catalog.view().table_by_name(tenant, Layer::Silver, name)?;
         let Some(table) = table.filter(|table| table.rows == 0) else { return Ok(None) };
-        let pinned = self.engine().packs(tenant)?;
+        let pinned = self.base.engine().packs(tenant)?;
         let owner = pinned.iter().find(|owner| {
             table.pack.as_deref() == Some(owner.pack.hash())
                 && entity != Some(table.subject.as_str())
-                && owner.has_builtin_name(self.engine().options().builtin)
+                && owner.has_builtin_name(self.base.engine().options().builtin)
                 && adapt::is_optional(&owner.pack, name)
         });
         let Some(owner) = owner else { return Ok(None) };
-        if !self.services().catalog.view().all_records(&table)?.is_empty() {
+        if !self.base.services().catalog.view().all_records(&table)?.is_empty() {
             return Ok(None);
         }
         // This fails if a view or a policy reads the table.
-        self.plan_table_deletion(caller, &table)?;
+        self.tables.plan_table_deletion(caller, &table)?;
         let mut files = owner.files.clone();
         let mut adaptation = Adaptation::read(&files).map_err(|e| invalid(e.to_string()))?;
         adaptation.omitted.insert(name.to_owned());
@@ -57,11 +57,13 @@ impl AdminService {
         files.push((ADAPTATION.to_owned(), adaptation.file()?));
         let parsed = Pack::parse(&files).map_err(|e| invalid(e.to_string()))?;
         let reduced = LoadedPack::new(parsed, files);
-        let (tables, _) = plan_for(self.services(), tenant, &reduced.pack)?;
+        let (tables, _) = plan_for(self.base.services(), tenant, &reduced.pack)?;
         let hash = reduced.pack.hash().to_owned();
-        self.propose(by, "", Command::PutPack(new_record(&reduced, tenant))).await?;
-        self.propose(by, "", Command::PinPack { tenant, hash, tables }).await?;
-        self.propose(by, "", Command::Delete { tenant, what: Deletion::Table(table.id) }).await?;
+        self.base.propose(by, "", Command::PutPack(new_record(&reduced, tenant))).await?;
+        self.base.propose(by, "", Command::PinPack { tenant, hash, tables }).await?;
+        self.base
+            .propose(by, "", Command::Delete { tenant, what: Deletion::Table(table.id) })
+            .await?;
         Ok(Some(format!(
             "the empty table {name} of pack {} is left out, because yours has its name",
             owner.pack.name()

@@ -14,7 +14,7 @@ use lakewright_server::auth::Action;
 use lakewright_storage::pack::SETTINGS;
 use tonic::Request;
 
-use crate::service::AdminService;
+use super::PackHandler;
 
 /// A version that a caller asks about.
 pub(super) struct Requested {
@@ -26,19 +26,19 @@ pub(super) struct Requested {
     pub notices: Vec<String>,
 }
 
-impl AdminService {
+impl PackHandler {
     pub(crate) async fn plan_pack(
         &self,
         request: Request<pb::PlanPackRequest>,
     ) -> Result<pb::PlanPackResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         let Requested { pack, notices, .. } = self.requested(tenant, &r.pack, r.files)?;
         if Box::pin(self.restored_views(tenant, &pack)).await?.is_some() {
             let notice = "Pinning this version replaces all views of the tenant.".to_owned();
             return Ok(pb::PlanPackResponse { notices: vec![notice], ..Default::default() });
         }
-        let candidate = Candidate::new(self.services(), tenant, &pack)?;
+        let candidate = Candidate::new(self.base.services(), tenant, &pack)?;
         let proposal = Proposal::of(tenant, &candidate);
         let mut planned = self.review(&proposal, &candidate).await?;
         planned.plan.extend(self.policy_conflicts(&proposal).await?);
@@ -55,7 +55,7 @@ impl AdminService {
         tenant: TenantId,
         name: &str,
     ) -> Result<Option<Arc<LoadedPack>>, Error> {
-        Ok(self.engine().packs(tenant)?.iter().find(|own| own.pack.name() == name).cloned())
+        Ok(self.base.engine().packs(tenant)?.iter().find(|own| own.pack.name() == name).cloned())
     }
 
     /// Resolves the supplied files, or the named version if there are none, as a pin would.
@@ -91,7 +91,7 @@ impl AdminService {
         tenant: TenantId,
         pack: &Arc<LoadedPack>,
     ) -> Result<(Vec<TableSpec>, pb::PlanPackResponse), Error> {
-        let candidate = Candidate::new(self.services(), tenant, pack)?;
+        let candidate = Candidate::new(self.base.services(), tenant, pack)?;
         let proposal = Proposal::of(tenant, &candidate);
         let mut planned = self.review(&proposal, &candidate).await?;
         planned.plan.extend(self.policy_conflicts(&proposal).await?);
@@ -101,7 +101,7 @@ impl AdminService {
 
     /// Returns a refusal for each mart whose table could not take its new column types.
     async fn type_conflicts(&self, proposal: &Proposal) -> Result<Vec<pb::PackPlanEntry>, Error> {
-        let marts = check::unstorable_marts(self.engine(), proposal).await?.into_iter();
+        let marts = check::unstorable_marts(self.base.engine(), proposal).await?.into_iter();
         Ok(marts.map(|(name, e)| refusal(format!("mart {name}"), e.message)).collect())
     }
 
@@ -114,10 +114,10 @@ impl AdminService {
     ) -> Result<pb::PlanPackResponse, Error> {
         let (tenant, pack) = (proposal.tenant, &candidate.pack);
         let mut plan: Vec<_> = candidate.entities.iter().map(entry).collect();
-        let checked = check::check(self.engine(), proposal, pack).await?;
+        let checked = check::check(self.base.engine(), proposal, pack).await?;
         plan.extend(checked.refused.into_iter().map(|(what, why)| refusal(what, why.message)));
         plan.extend(self.view_conflicts(proposal, pack).await?);
-        let masks = self.engine().session(tenant, None)?.kept_masks(&pack.pack)?;
+        let masks = self.base.engine().session(tenant, None)?.kept_masks(&pack.pack)?;
         let of_tables = candidate.entities.iter().flat_map(|plan| plan.notices.clone()).collect();
         let text_keys = self.text_key_warnings(tenant, &pack.pack)?;
         let notices = [of_tables, checked.notices, masks, text_keys].concat();
@@ -130,7 +130,7 @@ impl AdminService {
         &self,
         proposal: &Proposal,
     ) -> Result<Vec<pb::DefinitionChange>, Error> {
-        Ok(definitions(self.engine(), proposal).await?.into_iter().map(definition).collect())
+        Ok(definitions(self.base.engine(), proposal).await?.into_iter().map(definition).collect())
     }
 }
 

@@ -11,9 +11,9 @@ use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
+use super::PackHandler;
 use super::settings::Files;
 use crate::access::not_found;
-use crate::service::AdminService;
 
 const MAX_LABEL_CHARACTERS: usize = 100;
 
@@ -73,14 +73,15 @@ fn define(session: &QuerySession, address: &str, label: &str) -> Result<Definiti
     })
 }
 
-impl AdminService {
+impl PackHandler {
     /// Pins an empty pack for the definitions that users save, unless the tenant has one.
     pub(super) async fn pin_saved_pack(
         &self,
         by: &Requester,
         tenant: TenantId,
     ) -> Result<(), Error> {
-        let is_first = self.engine().packs(tenant)?.iter().all(|old| old.pack.name() != SAVED_PACK);
+        let is_first =
+            self.base.engine().packs(tenant)?.iter().all(|old| old.pack.name() != SAVED_PACK);
         if is_first {
             // A pack must have a metrics file, even before its first metric and after its last.
             let files = [
@@ -101,10 +102,10 @@ impl AdminService {
         &self,
         request: Request<pb::SaveMetricRequest>,
     ) -> Result<pb::SavedMetric, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
-        let (by, label) = (self.requester(&caller, "", &r)?, r.label.trim());
-        let new = define(&self.engine().session(tenant, None)?, &r.address, label)?;
+        let (by, label) = (self.base.requester(&caller, "", &r)?, r.label.trim());
+        let new = define(&self.base.engine().session(tenant, None)?, &r.address, label)?;
         Box::pin(self.pin_saved_pack(&by, tenant)).await?;
         let add = |old: &LoadedPack| -> Result<Option<Files>, Error> {
             if old.files.iter().any(|(path, _)| *path == new.path) {
@@ -122,9 +123,9 @@ impl AdminService {
         &self,
         request: Request<pb::GetMetricRequest>,
     ) -> Result<pb::SavedMetric, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let r = request.into_inner();
-        let by = self.requester(&caller, "", &r)?;
+        let by = self.base.requester(&caller, "", &r)?;
         let own = path_of(r.metric.split('.').next().unwrap_or_default());
         let remove = |old: &LoadedPack| -> Result<Option<Files>, Error> {
             let mut files = old.files.clone();

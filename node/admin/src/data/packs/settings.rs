@@ -10,10 +10,9 @@ use lakewright_server::auth::Action;
 use lakewright_storage::pack::SETTINGS;
 use tonic::Request;
 
-use super::new_record;
 use super::store::require_allowed;
+use super::{PackHandler, new_record};
 use crate::access::not_found;
-use crate::service::AdminService;
 
 /// Attempts of a change whose pack other calls replace. One of the calls succeeds each time.
 const MAX_ATTEMPTS: usize = 16;
@@ -38,17 +37,17 @@ pub(crate) fn with_settings(
     Ok(Some(files))
 }
 
-impl AdminService {
+impl PackHandler {
     pub(crate) async fn configure_pack(
         &self,
         request: Request<pb::ConfigurePackRequest>,
     ) -> Result<pb::ConfigurePackResponse, Error> {
         let is_read = request.get_ref().settings.is_empty();
         let action = if is_read { Action::ReadPacks } else { Action::ManagePacks };
-        let caller = self.caller(&request, &request.get_ref().tenant, action)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, action)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         let expected = Resource::Pin(tenant, r.pack.clone()).at(&r.etag);
-        let by = self.requester(&caller, &r.request_id, &r)?.expecting(expected);
+        let by = self.base.requester(&caller, &r.request_id, &r)?.expecting(expected);
         let edit = |old: &LoadedPack| with_settings(old, &r.settings);
         let loaded = Box::pin(self.edit_pack(by, tenant, &r.pack, &edit)).await?;
         let settings = loaded.pack.settings().list().map(|[name, value, default_value]| {
@@ -70,7 +69,7 @@ impl AdminService {
     ) -> Result<Arc<LoadedPack>, Error> {
         let mut attempt = 1;
         loop {
-            self.services().catalog.condition(by.id(), by.expected.as_ref())?;
+            self.base.services().catalog.condition(by.id(), by.expected.as_ref())?;
             let old = self.pinned_pack(tenant, name)?;
             let Some(files) = edit(&old)? else { return Ok(old) };
             let result = Box::pin(self.replace_version(&by, tenant, &old, files)).await;
@@ -104,7 +103,7 @@ impl AdminService {
         require_allowed(&planned.plan)?;
         let (replaced, record) = (old.pack.hash().to_owned(), new_record(&new, tenant));
         let command = Command::ReplacePack(tenant, replaced, record, tables);
-        self.make(by, command).await?;
+        self.base.make(by, command).await?;
         self.after_pin(tenant, &new).await;
         Ok(new)
     }

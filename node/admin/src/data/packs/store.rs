@@ -13,10 +13,9 @@ use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_storage::pack::{MARTS, Pack};
 
-use super::new_record;
 use super::review::refusal;
+use super::{PackHandler, new_record};
 use crate::access::Caller;
-use crate::service::AdminService;
 
 pub(crate) fn require_allowed(plan: &[pb::PackPlanEntry]) -> Result<(), Error> {
     let refused = plan.iter().filter(|p| p.action() == pb::PackPlanAction::Refused);
@@ -28,7 +27,7 @@ pub(crate) fn require_allowed(plan: &[pb::PackPlanEntry]) -> Result<(), Error> {
     Err(Error::new(ErrorCode::InvalidArgument, message))
 }
 
-impl AdminService {
+impl PackHandler {
     /// A pack that defines nothing is a mistake, unless it removes the last marts or metrics of a
     /// pinned one. Returns the file that makes such a version valid.
     pub(super) fn emptied_marts(
@@ -40,7 +39,7 @@ impl AdminService {
         let marts = pb::PackFile { path: MARTS.to_owned(), content: b"marts: []\n".to_vec() };
         let both = [only, &marts].map(|file| (file.path.clone(), file.content.clone()));
         let Ok(pack) = Pack::parse(&both) else { return Ok(None) };
-        let pinned = self.engine().packs(tenant)?;
+        let pinned = self.base.engine().packs(tenant)?;
         let is_emptied = pinned
             .iter()
             .any(|old| old.pack.name() == pack.name() && old.pack.entities().is_empty());
@@ -61,7 +60,8 @@ impl AdminService {
         Box::pin(self.restored_views(tenant, &pack)).await?;
         Box::pin(self.check_pack(tenant, &pack, revises)).await?;
         if !dry_run {
-            self.propose(&caller.principal, "", Command::PutPack(new_record(&pack, tenant)))
+            self.base
+                .propose(&caller.principal, "", Command::PutPack(new_record(&pack, tenant)))
                 .await?;
         }
         Ok(pack)
@@ -74,7 +74,8 @@ impl AdminService {
         pack: &Arc<LoadedPack>,
         revises: Option<&str>,
     ) -> Result<(), Error> {
-        let find = |name| self.services().catalog.view().table_by_name(tenant, Layer::Silver, name);
+        let find =
+            |name| self.base.services().catalog.view().table_by_name(tenant, Layer::Silver, name);
         let Some(table) = revises.map(find).transpose()?.flatten() else {
             return require_allowed(&self.plan(tenant, pack).await?.1.plan);
         };
@@ -87,11 +88,11 @@ impl AdminService {
         table: &Table,
         pack: &Arc<LoadedPack>,
     ) -> Result<Vec<pb::PackPlanEntry>, Error> {
-        let tables = plan_revision(self.services(), table, &pack.pack, &[])?;
+        let tables = plan_revision(self.base.services(), table, &pack.pack, &[])?;
         let candidate =
             Candidate { pack: Arc::clone(pack), tables, entities: Vec::new(), former_name: None };
         let proposal = Proposal::of(table.tenant_id, &Arc::new(candidate));
-        let checked = check::check(self.engine(), &proposal, pack).await?;
+        let checked = check::check(self.base.engine(), &proposal, pack).await?;
         let mut plan = self.view_conflicts(&proposal, pack).await?;
         plan.extend(self.policy_conflicts(&proposal).await?);
         plan.extend(checked.refused.into_iter().map(|(what, why)| refusal(what, why.message)));
@@ -115,7 +116,7 @@ impl AdminService {
         tenant: TenantId,
         name: &str,
     ) -> Result<Option<(String, i64)>, Error> {
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let Some(pinned) = view.get::<PackPins>(&(tenant, name.to_owned()))? else {
             return Ok(None);
         };

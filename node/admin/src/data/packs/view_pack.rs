@@ -9,13 +9,13 @@ use lakewright_catalog::command::{PinViews, Requester};
 use lakewright_catalog::keyspace::TenantRules;
 use lakewright_marts::Proposal;
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId, boxed};
-use lakewright_query::tables::{Draft, Writes};
+use lakewright_query::LoadedPack;
+use lakewright_query::tables::Draft;
 use lakewright_query::views::{ViewChange, Views, base};
-use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_storage::pack::Pack;
 
+use super::PackHandler;
 use super::review::refusal;
-use crate::service::AdminService;
 
 fn invalid(message: impl Into<String>) -> Error {
     Error::new(ErrorCode::InvalidArgument, message)
@@ -53,16 +53,7 @@ fn readers(views: &Views, tables: &BTreeSet<String>) -> BTreeSet<String> {
     views.readers(|read| tables.contains(read) || is_derived(read))
 }
 
-impl AdminService {
-    pub(crate) fn views(&self, tenant: TenantId) -> Result<Arc<Views>, Error> {
-        Ok(Views::of(&self.engine().packs(tenant)?))
-    }
-
-    /// Opens a session that can plan the views of all users. It must not run them.
-    pub(crate) fn view_session(&self, tenant: TenantId) -> Result<QuerySession, Error> {
-        self.engine().session_without(tenant, None, &[])?.with_empty_marts()
-    }
-
+impl PackHandler {
     /// Commits a change, unless the views that it was derived from have been replaced. Its
     /// materialized views are built first, so an error means that nothing changed.
     pub(crate) async fn pin_views(
@@ -72,12 +63,7 @@ impl AdminService {
         change: &ViewChange,
         action: String,
     ) -> Result<(), Error> {
-        self.writes().pin_views(by, tenant, change, action).await
-    }
-
-    /// Returns a transaction manager, for changes that take no turns with those of SQL sessions.
-    pub(crate) fn writes(&self) -> Writes {
-        lakewright_marts::writes(self.services(), self.engine())
+        self.base.writes().pin_views(by, tenant, change, action).await
     }
 
     /// Returns the change that restores a version of the pack of views, or `None` for other packs.
@@ -89,7 +75,7 @@ impl AdminService {
         if pack.pack.name() != PinViews::PACK {
             return Ok(None);
         }
-        let current = self.views(tenant)?;
+        let current = self.base.views(tenant)?;
         let Some(mut old) = Views::parse(&pack.files)? else {
             return match current.hash.is_none() || current.is_foreign {
                 true => Ok(None),
@@ -110,7 +96,7 @@ impl AdminService {
         if old.project.is_some() {
             views = Draft::default().apply(&views)?;
         }
-        let session = self.view_session(tenant)?;
+        let session = self.base.view_session(tenant)?;
         let change = session.check_views(&current, views).await?;
         session.check_policies(&change.views, &BTreeSet::new()).await?;
         Ok(Some(change))
@@ -129,7 +115,8 @@ impl AdminService {
         proposal: &Proposal,
     ) -> Result<Vec<pb::PackPlanEntry>, Error> {
         let (tenant, mut entries) = (proposal.tenant, Vec::new());
-        let rules = self.services().catalog.view().get::<TenantRules>(&tenant)?.unwrap_or_default();
+        let rules =
+            self.base.services().catalog.view().get::<TenantRules>(&tenant)?.unwrap_or_default();
         if rules.row_security.is_empty() {
             return Ok(entries);
         }
@@ -146,8 +133,8 @@ impl AdminService {
             let why = format!("it reads {table}, which the pack no longer defines");
             entries.extend(titles.into_iter().map(|title| refusal(title, why.clone())));
         }
-        let after = proposal.session(self.engine())?.without_restrictions()?;
-        for policy in self.view_session(tenant)?.policies_broken_in(&after, &new).await? {
+        let after = proposal.session(self.base.engine())?.without_restrictions()?;
+        for policy in self.base.view_session(tenant)?.policies_broken_in(&after, &new).await? {
             entries
                 .push(refusal(policy.title, format!("{}; alter the policy first", policy.cause)));
         }
@@ -161,20 +148,20 @@ impl AdminService {
         proposal: &Proposal,
         pack: &Arc<LoadedPack>,
     ) -> Result<Vec<pb::PackPlanEntry>, Error> {
-        let (tenant, stored) = (proposal.tenant, self.views(proposal.tenant)?);
+        let (tenant, stored) = (proposal.tenant, self.base.views(proposal.tenant)?);
         let proposed = proposal.views.as_ref().map(|own| Views::of(std::slice::from_ref(own)));
         let views = proposed.unwrap_or_else(|| Arc::clone(&stored));
         if views.all.is_empty() && stored.all.is_empty() {
             return Ok(Vec::new());
         }
         let [old, new] = self.table_versions(proposal, &pack.pack)?;
-        let after = proposal.session(self.engine())?.without_restrictions()?;
+        let after = proposal.session(self.base.engine())?.without_restrictions()?;
         let mut broken: Vec<(String, String)> = Vec::new();
         let mut note = |names: BTreeSet<String>, why: String| {
             broken.extend(names.into_iter().map(|name| (name, why.clone())));
         };
         // A tenant's views take precedence over the tables of built-in packs.
-        let is_builtin = pack.has_builtin_name(self.engine().options().builtin);
+        let is_builtin = pack.has_builtin_name(self.base.engine().options().builtin);
         for table in new.difference(&old) {
             let name = unqualified(table);
             // Packs are pinned before views are dropped.
@@ -198,7 +185,7 @@ impl AdminService {
         let failed = after.recheck_views(&mut Views::clone(&views), readers(&views, &new)).await;
         // A view that is broken already must not block every pack.
         let names = failed.iter().map(|(name, _)| name.clone()).collect();
-        let before = self.view_session(tenant)?;
+        let before = self.base.view_session(tenant)?;
         let known = before.recheck_views(&mut Views::clone(&stored), names).await;
         let is_new = |(name, _): &(String, Error)| known.iter().all(|(other, _)| other != name);
         broken.extend(failed.into_iter().filter(is_new).map(|(name, e)| (name, e.message)));
@@ -236,12 +223,12 @@ impl AdminService {
         tenant: TenantId,
         pack: &Pack,
     ) -> Result<(), Error> {
-        let before = self.views(tenant)?;
+        let before = self.base.views(tenant)?;
         let affected = readers(&before, &tables_of(pack));
         if affected.is_empty() {
             return Ok(());
         }
-        let (session, mut views) = (self.view_session(tenant)?, Views::clone(&before));
+        let (session, mut views) = (self.base.view_session(tenant)?, Views::clone(&before));
         session.recheck_views(&mut views, affected).await;
         if views.all == before.all {
             return Ok(());

@@ -50,7 +50,7 @@ impl<'a> Flow<'a> {
         if !choices.is_empty()
             && let Ok(discovered) = draft.source()?.discover().await
         {
-            let tables = StreamTables::read(self.admin.services(), &draft.connector)?;
+            let tables = StreamTables::read(self.handler.base.services(), &draft.connector)?;
             tables.assign(tables.describe(discovered)?, choices)?;
         }
         Ok(())
@@ -59,20 +59,26 @@ impl<'a> Flow<'a> {
     /// Drafts a new connector, or a change of the one with its name.
     async fn draft(&self, part: &Part) -> Result<Draft<'a>, Error> {
         let kind = part.kind.name();
-        let Ok(stored) = self.admin.connector(self.tenant, &part.name) else {
+        let Ok(stored) = self.handler.base.connector(self.tenant, &part.name) else {
             check_name(&part.name)?;
-            return Draft::create(self.admin, self.tenant, &part.name, kind, part.config.clone())
-                .await;
+            return Draft::create(
+                &self.handler.connectors,
+                self.tenant,
+                &part.name,
+                kind,
+                part.config.clone(),
+            )
+            .await;
         };
         if stored.kind != kind || self.request.get_ref().create_only {
             let message = format!("connector {:?} already exists; choose another name", part.name);
             return Err(Error::new(ErrorCode::AlreadyExists, message));
         }
         let config = match self.has_run(part)? {
-            true => extended(&stored, part, self.admin.kind(kind)?.secret_keys())?,
+            true => extended(&stored, part, self.handler.connectors.kind(kind)?.secret_keys())?,
             false => part.config.clone(),
         };
-        Draft::change(self.admin, stored, config, false).await
+        Draft::change(&self.handler.connectors, stored, config, false).await
     }
 
     /// Tests a connector that has read no file yet, and gives it its bucket's region if it has none.
@@ -81,7 +87,7 @@ impl<'a> Flow<'a> {
         if outcome.is_err()
             && let Ok(files) = FilesConfig::parse(&draft.configuration()?)
         {
-            let reach = self.admin.services().reach_of(self.tenant)?;
+            let reach = self.handler.base.services().reach_of(self.tenant)?;
             let Some(region) = files.other_region(&reach).await else { return Ok(outcome) };
             if let Some(given) = part.config["region"].as_str() {
                 return Ok(Err(format!(
@@ -111,7 +117,7 @@ impl<'a> Flow<'a> {
             return Ok(false);
         }
         let streams = source.discover().await.unwrap_or_default();
-        let mapped = mapped_streams(self.admin.services(), self.tenant)?;
+        let mapped = mapped_streams(self.handler.base.services(), self.tenant)?;
         Ok(streams.iter().all(|stream| !mapped.contains(&stream.name)))
     }
 

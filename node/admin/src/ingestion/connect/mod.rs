@@ -9,6 +9,8 @@ mod forms;
 mod other_objects;
 mod policy;
 
+use std::sync::Arc;
+
 use futures::FutureExt as _;
 use lakewright_actors::packs::infer::{stream_table_name, table_name};
 use lakewright_actors::packs::naming::unused;
@@ -28,23 +30,36 @@ use lakewright_server::packs::BUILTIN;
 use serde_json::Value;
 use tonic::Request;
 
+use super::ConnectorHandler;
 use super::connector_state::note_test;
 use super::stream_tables::{Assignment, StreamTables};
-use crate::service::AdminService;
+use crate::base::Base;
+use crate::data::packs::PackHandler;
 use forms::Part;
 
 const DEFAULT_CRON: &str = "0 * * * *";
 /// Keeps the runs of all tenants from starting in the same second.
 const JITTER_SECONDS: u64 = 50;
 
-impl AdminService {
+/// Handles the calls that connect a source.
+#[derive(Clone)]
+pub(crate) struct ConnectHandler {
+    pub base: Arc<Base>,
+    pub connectors: Arc<ConnectorHandler>,
+    pub packs: Arc<PackHandler>,
+}
+
+impl ConnectHandler {
     pub(crate) async fn describe_sources(
         &self,
         request: Request<pb::DescribeSourcesRequest>,
     ) -> Result<pb::DescribeSourcesResponse, Error> {
-        let tenant =
-            self.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?.tenant.id;
-        let (node, id) = (self.services().reach.node_role.as_deref(), external_id(tenant));
+        let tenant = self
+            .base
+            .caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?
+            .tenant
+            .id;
+        let (node, id) = (self.base.services().reach.node_role.as_deref(), external_id(tenant));
         let parts = request.into_inner().settings.map(|given| forms::parts(&given, "", tenant));
         let permissions = policy::permissions(&parts.transpose()?.unwrap_or_default());
         let pretty = |json: Value| format!("{json:#}");
@@ -67,9 +82,9 @@ impl AdminService {
         request: Request<pb::ConnectSourceRequest>,
     ) -> Result<pb::ConnectSourceResponse, Error> {
         let r = request.get_ref();
-        let caller = self.caller(&request, &r.tenant, Action::ManageConnectors)?;
+        let caller = self.base.caller(&request, &r.tenant, Action::ManageConnectors)?;
         let tenant = caller.tenant.id;
-        let mut flow = Flow { admin: self, request: &request, tenant, done: Default::default() };
+        let mut flow = Flow { handler: self, request: &request, tenant, done: Default::default() };
         let parts = flow.parts()?;
         self.require_no_samples(tenant, &parts)?;
         let mut drafts = Vec::new();
@@ -89,7 +104,7 @@ impl AdminService {
             let connector = draft.connector.clone();
             draft.save(&by).boxed().await?;
             if !r.create_only {
-                note_test(self.services(), &connector, true).await;
+                note_test(self.base.services(), &connector, true).await;
             }
         }
         if r.create_only || flow.offer_tables(&parts).boxed().await? {
@@ -131,13 +146,13 @@ impl AdminService {
             return Ok(());
         }
         let Some(url) = part.config["url"].as_str() else { return Ok(()) };
-        let stored = self.connector(tenant, &part.name).ok();
+        let stored = self.base.connector(tenant, &part.name).ok();
         let stored = stored.and_then(|old| serde_json::from_str::<Value>(&old.config_json).ok());
         let stream = match stored.filter(|old| has_tables && old["url"] == url) {
             Some(old) => old["stream"].clone(),
             None => {
                 let folder = table_name(url.trim_end_matches('/'));
-                unused(&self.services().catalog.view(), tenant, &folder)?.into()
+                unused(&self.base.services().catalog.view(), tenant, &folder)?.into()
             }
         };
         if !stream.is_null() {
@@ -155,7 +170,8 @@ impl AdminService {
                 PartnerCentral | Marketplace | DataSubscriptions | Salesforce | HubSpot
             )
         };
-        let samples = lakewright_query::sample_connectors(&self.services().catalog.view(), tenant)?;
+        let samples =
+            lakewright_query::sample_connectors(&self.base.services().catalog.view(), tenant)?;
         if samples.is_empty() || !parts.iter().any(shares_tables) {
             return Ok(());
         }
@@ -169,7 +185,7 @@ impl AdminService {
 }
 
 struct Flow<'a> {
-    admin: &'a AdminService,
+    handler: &'a ConnectHandler,
     request: &'a Request<pb::ConnectSourceRequest>,
     tenant: TenantId,
     done: pb::ConnectSourceResponse,
@@ -195,8 +211,10 @@ impl Flow<'_> {
     }
 
     fn has_run(&self, part: &Part) -> Result<bool, Error> {
-        let Ok(connector) = self.admin.connector(self.tenant, &part.name) else { return Ok(false) };
-        let view = self.admin.services().catalog.view();
+        let Ok(connector) = self.handler.base.connector(self.tenant, &part.name) else {
+            return Ok(false);
+        };
+        let view = self.handler.base.services().catalog.view();
         Ok(!view.scan::<SourceShards>(&(self.tenant, connector.id))?.is_empty())
     }
 
@@ -212,14 +230,14 @@ impl Flow<'_> {
             let mut parts = forms::parts(settings, &r.name, self.tenant)?;
             for part in &mut parts {
                 let has_tables = self.has_tables(part)?;
-                self.admin.name_stream(self.tenant, part, has_tables)?;
+                self.handler.name_stream(self.tenant, part, has_tables)?;
             }
             return Ok(parts);
         }
         if r.name.is_empty() {
             return Err(invalid("specify the settings of a source, or the name of a connector"));
         }
-        let mut part = Part::of(&self.admin.connector(self.tenant, &r.name)?)?;
+        let mut part = Part::of(&self.handler.base.connector(self.tenant, &r.name)?)?;
         if part.kind == SourceKind::Postgres && !r.tables.is_empty() && !self.has_run(&part)? {
             part.config["streams"] = r.tables.keys().cloned().collect();
         }
@@ -241,7 +259,7 @@ impl Flow<'_> {
     async fn streams(&self, part: &Part) -> Result<Vec<pb::Stream>, Error> {
         let (tenant, connector) = self.names(part);
         let request = self.call(pb::DiscoverConnectorRequest { tenant, connector });
-        Ok(self.admin.discover_connector(request).await?.streams)
+        Ok(self.handler.connectors.discover_connector(request).await?.streams)
     }
 
     /// Pins the built-in pack or an inferred one. A pinned pack is never replaced.
@@ -257,8 +275,12 @@ impl Flow<'_> {
             }
             let nested = self.request.get_ref().nested.clone();
             let infer = pb::InferPackRequest { tenant, connector, nested, ..Default::default() };
-            let inferred =
-                self.admin.infer_named_pack(self.call(infer), None, &tables).boxed().await?;
+            let inferred = self
+                .handler
+                .packs
+                .infer_named_pack(self.call(infer), None, &tables)
+                .boxed()
+                .await?;
             self.done.notices.extend(inferred.remarks);
             load.files = inferred.files;
             load.name = self.load(pb::LoadPackRequest { check_only: true, ..load.clone() }).await?;
@@ -277,8 +299,8 @@ impl Flow<'_> {
     /// Chooses the table of each stream, and reports those that the names do not imply.
     async fn assign_tables(&mut self, part: &Part) -> Result<Assignment, Error> {
         let streams = self.streams(part).await?;
-        let connector = self.admin.connector(self.tenant, &part.name)?;
-        let tables = StreamTables::read(self.admin.services(), &connector)?;
+        let connector = self.handler.base.connector(self.tenant, &part.name)?;
+        let tables = StreamTables::read(self.handler.base.services(), &connector)?;
         let assignment = tables.assign(streams, &self.request.get_ref().tables)?;
         if self.has_run(part)? {
             return Ok(assignment);
@@ -300,7 +322,7 @@ impl Flow<'_> {
 
     fn is_pinned(&self, pack: &str) -> Result<bool, Error> {
         let key = (self.tenant, pack.to_owned());
-        Ok(self.admin.services().catalog.view().get::<PackPins>(&key)?.is_some())
+        Ok(self.handler.base.services().catalog.view().get::<PackPins>(&key)?.is_some())
     }
 
     /// The source can be read without these packs, so a conflict with the tenant's own or older
@@ -330,7 +352,7 @@ impl Flow<'_> {
 
     /// Loads a pack and returns its name.
     async fn load(&mut self, request: pb::LoadPackRequest) -> Result<String, Error> {
-        let loaded = self.admin.load_pack(self.call(request)).boxed().await?;
+        let loaded = self.handler.packs.load_pack(self.call(request)).boxed().await?;
         self.done.notices.extend(loaded.notices);
         let faults: Vec<String> = loaded.faults.into_iter().map(|fault| fault.message).collect();
         loaded
@@ -340,11 +362,11 @@ impl Flow<'_> {
     }
 
     async fn start(&mut self, part: &Part) -> Result<(), Error> {
-        let record = self.admin.connector(self.tenant, &part.name)?;
+        let record = self.handler.base.connector(self.tenant, &part.name)?;
         if matches!(record.status, ConnectorStatus::Broken { .. }) {
             let (tenant, connector) = self.names(part);
             let clear = pb::ClearBrokenRequest { tenant, connector, ..Default::default() };
-            self.admin.clear_broken(self.call(clear)).boxed().await?;
+            self.handler.connectors.clear_broken(self.call(clear)).boxed().await?;
         }
         let default = if self.has_run(part)? { "" } else { DEFAULT_CRON };
         let cron = self.request.get_ref().cron.clone().unwrap_or_else(|| default.to_owned());
@@ -357,11 +379,11 @@ impl Flow<'_> {
                 jitter_seconds: JITTER_SECONDS,
                 ..Default::default()
             };
-            self.admin.set_schedule(self.call(schedule)).boxed().await?;
+            self.handler.connectors.set_schedule(self.call(schedule)).boxed().await?;
         }
         let (tenant, connector) = self.names(part);
         let start = self.call(pb::StartRunRequest { tenant, connector, ..Default::default() });
-        match self.admin.start_run(start).boxed().await {
+        match self.handler.connectors.start_run(start).boxed().await {
             Ok(started) => self.report_runs(part, started.runs)?,
             Err(e) if e.code == ErrorCode::AlreadyExists => self.notify(e),
             Err(e) if e.code == ErrorCode::NotFound => {
@@ -375,8 +397,8 @@ impl Flow<'_> {
     /// Adds the runs that the caller waits for. A PostgreSQL table that the pack omits, such as one
     /// that the user may not read, gets a notice instead, so that its run does not fail the others.
     fn report_runs(&mut self, part: &Part, runs: Vec<pb::IngestionRun>) -> Result<(), Error> {
-        let mapped = mapped_streams(self.admin.services(), self.tenant)?;
-        let record = self.admin.connector(self.tenant, &part.name)?;
+        let mapped = mapped_streams(self.handler.base.services(), self.tenant)?;
+        let record = self.handler.base.connector(self.tenant, &part.name)?;
         let names = StreamNames::of(&record);
         let is_awaited = |run: &pb::IngestionRun| {
             part.kind != SourceKind::Postgres

@@ -17,7 +17,7 @@ impl Flow<'_> {
     /// Pins one pack for each object, so that a later call can add another. The records reach
     /// Bronze without it, so a failure is only a notice.
     pub(super) async fn pin_other_objects(&mut self, part: &Part) -> Result<(), Error> {
-        let mapped = mapped_streams(self.admin.services(), self.tenant)?;
+        let mapped = mapped_streams(self.handler.base.services(), self.tenant)?;
         for stream in self.streams(part).await?.into_iter().map(|stream| stream.name) {
             if mapped.contains(&stream) {
                 continue;
@@ -49,7 +49,7 @@ impl Flow<'_> {
             nested,
         };
         let mut inferred =
-            self.admin.infer_named_pack(self.call(infer), Some(name), &[]).boxed().await?;
+            self.handler.packs.infer_named_pack(self.call(infer), Some(name), &[]).boxed().await?;
         for file in &mut inferred.files {
             file.content = with_deletions(file)?;
         }

@@ -1,6 +1,7 @@
 //! Keeps each table's count of open dead letters current.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lakewright_actors::packs::tables::shards;
@@ -12,8 +13,7 @@ use lakewright_catalog::records::{OffsetSet, QualitySummary, Table};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, Layer, TableId, boxed, quote};
 
-use super::{History, NEWEST_FIRST, REPLAYED, close_resolved};
-use crate::service::AdminService;
+use super::{DeadLetterHandler, History, NEWEST_FIRST, REPLAYED, close_resolved};
 use crate::sql::{Cursor, Rows};
 
 /// The minimum interval between counts of resolved dead letters.
@@ -42,13 +42,13 @@ impl Inputs {
     }
 }
 
-impl AdminService {
+impl DeadLetterHandler {
     /// Keeps the catalog's counts of resolved dead letters current until the node stops. Passports
     /// read these counts, because they must not scan tables.
     #[boxed]
-    pub async fn watch_dead_letters(self) {
+    pub async fn watch_dead_letters(self: Arc<Self>) {
         let watch = async {
-            let mut changed = self.services().catalog.store().subscribe();
+            let mut changed = self.base.services().catalog.store().subscribe();
             let mut counted = HashMap::new();
             loop {
                 tokio::time::sleep(COUNT_INTERVAL).await;
@@ -62,7 +62,7 @@ impl AdminService {
                 }
             }
         };
-        self.services().stop_merging.run_until_cancelled(Box::pin(watch)).await;
+        self.base.services().stop_merging.run_until_cancelled(Box::pin(watch)).await;
     }
 
     /// Counts the tables whose inputs differ from those in `before`.
@@ -70,11 +70,11 @@ impl AdminService {
         &self,
         before: &HashMap<TableId, Inputs>,
     ) -> Result<HashMap<TableId, Inputs>, Error> {
-        let (catalog, mut counted) = (&self.services().catalog, HashMap::new());
+        let (catalog, mut counted) = (&self.base.services().catalog, HashMap::new());
         let summaries = catalog.view().all::<TableQuality>()?;
         for ((tenant, name), summary) in summaries {
             if summary.open_letters + summary.resolved.unwrap_or(0) == 0
-                || !self.services().is_home(tenant)
+                || !self.base.services().is_home(tenant)
             {
                 continue;
             }
@@ -103,7 +103,7 @@ impl AdminService {
         table: &Table,
         summary: &QualitySummary,
     ) -> Result<(), Error> {
-        let catalog = &self.services().catalog;
+        let catalog = &self.base.services().catalog;
         let Some(tenant) = catalog.view().get::<Tenants>(&table.tenant_id)? else { return Ok(()) };
         let wanted = format!("WHERE entity = {}", quote::literal(&table.subject));
         let (mut history, mut cursor, mut closed) =
@@ -112,7 +112,8 @@ impl AdminService {
             let Rows { entries: mut found, keys, has_more } =
                 self.letters(&tenant, &wanted, &cursor, MAX_ADDRESSES).await?;
             self.mark_letters(&tenant, &mut history, &mut found).await?;
-            close_resolved(self.services(), tenant.id, &mut found, &[Accepted, Superseded]).await?;
+            close_resolved(self.base.services(), tenant.id, &mut found, &[Accepted, Superseded])
+                .await?;
             let open = found.iter().filter(|letter| letter.open).count() as u64;
             closed += found.iter().filter(|l| !l.open && l.closed_as != REPLAYED).count() as u64;
             // The closed ones may include those of a dropped table with the same name.

@@ -14,9 +14,8 @@ use lakewright_proto::{Error, ErrorCode, Layer, RecordAddress};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
-use super::{of_addresses, of_cause};
+use super::{DeadLetterHandler, of_addresses, of_cause};
 use crate::access::not_found;
-use crate::service::AdminService;
 use crate::sql::{equals, filter};
 
 /// The maximum dead letters per catalog command.
@@ -37,13 +36,15 @@ fn dismissals(letters: &[pb::DeadLetter]) -> Result<Vec<Dismissal>, Error> {
     Ok(all)
 }
 
-impl AdminService {
+impl DeadLetterHandler {
     pub(crate) async fn dismiss_dead_letters(
         &self,
         request: Request<pb::DismissDeadLettersRequest>,
     ) -> Result<pb::DismissDeadLettersResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReplayDeadLetters)?;
-        let (r, tenant, catalog) = (request.into_inner(), &caller.tenant, &self.services().catalog);
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::ReplayDeadLetters)?;
+        let (r, tenant, catalog) =
+            (request.into_inner(), &caller.tenant, &self.base.services().catalog);
         let of_run = self.of_run(tenant, &r.run_id).await?;
         let wanted = filter([
             self.of_connector(tenant, &r.connector)?,
@@ -75,7 +76,7 @@ impl AdminService {
         }
         for letters in open.chunks(PER_COMMAND) {
             let command = Command::Dismiss(tenant.id, dismissals(letters)?);
-            self.propose(&caller.principal, "", command).await?;
+            self.base.propose(&caller.principal, "", command).await?;
         }
         let entities: BTreeSet<&String> = open.iter().map(|letter| &letter.entity).collect();
         let tables = catalog.view().scan::<Tables>(&(tenant.id, Layer::Silver))?;

@@ -10,9 +10,8 @@ use lakewright_catalog::records::Tenant;
 use lakewright_proto::{Error, RecordAddress};
 use sha2::{Digest as _, Sha256};
 
-use super::{COMPARED, PLAIN, of_addresses};
+use super::{COMPARED, DeadLetterHandler, PLAIN, of_addresses};
 use crate::ingestion::open_letters::{DISMISSED, History, close};
-use crate::service::AdminService;
 
 /// The number of runs whose dismissals apply to later deliveries.
 const MAX_RUNS: usize = 1_000;
@@ -40,7 +39,7 @@ fn fingerprint(letter: &pb::DeadLetter, hash: &str) -> [u8; 32] {
         .into()
 }
 
-impl AdminService {
+impl DeadLetterHandler {
     /// Closes the dead letters that were replayed, withdrawn or dismissed.
     pub(super) async fn mark_letters(
         &self,
@@ -48,7 +47,7 @@ impl AdminService {
         history: &mut History,
         letters: &mut [pb::DeadLetter],
     ) -> Result<(), Error> {
-        history.mark(&self.services().catalog, tenant.id, letters)?;
+        history.mark(&self.base.services().catalog, tenant.id, letters)?;
         if history.dismissed.is_none() && letters.iter().any(|letter| letter.open) {
             history.dismissed = Some(Box::pin(self.dismissed_records(tenant, history)).await?);
         }
@@ -89,7 +88,7 @@ impl AdminService {
         tenant: &Tenant,
         history: &mut History,
     ) -> Result<HashMap<[u8; 32], RecordAddress>, Error> {
-        let (catalog, mut first) = (&self.services().catalog, HashMap::new());
+        let (catalog, mut first) = (&self.base.services().catalog, HashMap::new());
         let all = catalog.view().scan::<Dismissals>(&tenant.id)?;
         let runs: BTreeSet<String> = all.iter().map(|(_, of)| format!("'{}'", of.run)).collect();
         if runs.is_empty() {

@@ -10,11 +10,11 @@ use lakewright_catalog::keyspace::{SourceShards, Tenants};
 use lakewright_lifecycle::retention::{DeadLetters, OpenLetters};
 use lakewright_proto::{Error, Layer, RecordAddress, ShardId, TenantId};
 
-use crate::service::AdminService;
+use super::DeadLetterHandler;
 
 /// Returns the first offset of each shard that has not expired.
-fn retained(admin: &AdminService, tenant: TenantId) -> Result<HashMap<ShardId, u64>, Error> {
-    let view = admin.services().catalog.view();
+fn retained(handler: &DeadLetterHandler, tenant: TenantId) -> Result<HashMap<ShardId, u64>, Error> {
+    let view = handler.base.services().catalog.view();
     let mut offsets = HashMap::new();
     for (_, shard) in view.scan::<SourceShards>(&tenant)? {
         offsets.insert(shard, view.first_retained(shard)?);
@@ -30,11 +30,11 @@ fn add(open: &mut OpenLetters, letter: &pb::DeadLetter, address: RecordAddress) 
     *oldest = rejected_at.min(*oldest);
 }
 
-impl DeadLetters for AdminService {
+impl DeadLetters for DeadLetterHandler {
     fn open_letters(&self, tenant: TenantId) -> BoxFuture<'_, Result<OpenLetters, Error>> {
         Box::pin(async move {
             let mut open = OpenLetters::default();
-            let catalog = &self.services().catalog;
+            let catalog = &self.base.services().catalog;
             let table = catalog.view().table_by_name(tenant, Layer::System, "dead_letters")?;
             let record = catalog.view().get::<Tenants>(&tenant)?;
             let Some(record) = record.filter(|_| table.is_some()) else { return Ok(open) };

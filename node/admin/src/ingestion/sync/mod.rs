@@ -3,6 +3,7 @@
 mod streams;
 mod tables;
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -16,9 +17,11 @@ use tokio::time::{Instant, sleep, timeout_at};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
+use super::ConnectorHandler;
 use crate::access::{Caller, not_found};
+use crate::base::Base;
+use crate::data::marts::MartHandler;
 use crate::follow::StreamItem;
-use crate::service::AdminService;
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// The catalog remembers a request's runs for a day.
@@ -30,7 +33,7 @@ const HEARTBEAT: Duration = Duration::from_secs(15);
 
 /// A sync in progress.
 struct ConnectorSync {
-    admin: AdminService,
+    handler: SyncHandler,
     caller: Caller,
     by: Requester,
     connector: Connector,
@@ -39,25 +42,34 @@ struct ConnectorSync {
     progress: watch::Sender<pb::SyncProgress>,
 }
 
-impl AdminService {
+/// Handles the call that syncs a connector.
+#[derive(Clone)]
+pub(crate) struct SyncHandler {
+    pub base: Arc<Base>,
+    pub marts: Arc<MartHandler>,
+    pub connectors: Arc<ConnectorHandler>,
+}
+
+impl SyncHandler {
     pub(crate) async fn sync_connector(
         &self,
         request: Request<pb::SyncConnectorRequest>,
     ) -> Result<ReceiverStream<StreamItem<pb::SyncProgress>>, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
         let r = request.into_inner();
         // A retry may allow more time.
         let identity = pb::SyncConnectorRequest { timeout: None, ..r.clone() };
-        let by = self.requester(&caller, &r.request_id, &identity)?;
+        let by = self.base.requester(&caller, &r.request_id, &identity)?;
         let limit = r.timeout.map_or(Some(DEFAULT_TIMEOUT), |given| given.try_into().ok());
         let Some(limit) = limit.filter(|limit| !limit.is_zero() && *limit <= MAX_SYNC_TIMEOUT)
         else {
             return Err(invalid("the timeout of a sync must be positive and at most a day"));
         };
         let deadline = Instant::now() + limit;
-        let connector = self.connector(caller.tenant.id, &r.connector)?;
+        let connector = self.base.connector(caller.tenant.id, &r.connector)?;
         let earlier = streams::open_runs(self, &connector)?;
-        let names = timeout_at(deadline, self.streams_to_read(&connector, &[])).await;
+        let names = timeout_at(deadline, self.connectors.streams_to_read(&connector, &[])).await;
         let mut names = names.map_err(|_| late(limit, "the list of streams"))??;
         // Some sources read nothing for an unknown stream, which would count as a success.
         if let Some(unknown) = r.streams.iter().find(|name| !names.contains(name)) {
@@ -74,10 +86,11 @@ impl AdminService {
         let streams = names.into_iter().map(stream).collect();
         let progress =
             watch::Sender::new(pb::SyncProgress { state, streams, ..Default::default() });
-        let sync = ConnectorSync { admin: self.clone(), caller, by, connector, earlier, progress };
+        let sync =
+            ConnectorSync { handler: self.clone(), caller, by, connector, earlier, progress };
         let (sender, receiver) = mpsc::channel(2);
         tokio::spawn(async move {
-            let stopping = sync.admin.services().stop_fetching.clone();
+            let stopping = sync.handler.base.services().stop_fetching.clone();
             let outcome = tokio::select! {
                 done = timeout_at(deadline, Box::pin(sync.run(r.max_rejected))) => {
                     done.unwrap_or_else(|_| Err(late(limit, &sync.pending())))
@@ -101,12 +114,14 @@ impl ConnectorSync {
         self.update_tables(&runs).await?;
         // A streaming run counts every file since its start, including those that were repaired.
         for run in runs.iter().filter(|run| run.ended_at.is_some()) {
-            if let Some(why) = super::damage::describe(&self.admin, run)? {
+            if let Some(why) = super::damage::describe(&self.handler.base, run)? {
                 return Err(Error::new(ErrorCode::Unmet, why));
             }
         }
         for run in &runs {
-            if let Some(why) = super::held::describe(&self.admin, run, |_: &Delivery| true).await? {
+            if let Some(why) =
+                super::held::describe(&self.handler.base, run, |_: &Delivery| true).await?
+            {
                 return Err(Error::new(ErrorCode::Unmet, why));
             }
         }
@@ -129,7 +144,7 @@ impl ConnectorSync {
         &self,
         mut check: impl FnMut() -> Result<Option<T>, Error>,
     ) -> Result<T, Error> {
-        let mut changed = self.admin.services().catalog.store().subscribe();
+        let mut changed = self.handler.base.services().catalog.store().subscribe();
         loop {
             changed.borrow_and_update();
             if let Some(found) = check()? {

@@ -7,17 +7,20 @@ use lakewright_catalog::keyspace::OpenRuns;
 use lakewright_catalog::records::{Connector, Run, RunMode, RunScope, RunStatus};
 use lakewright_proto::{Advise as _, Error, ErrorCode, RunId, Step};
 
-use super::ConnectorSync;
+use super::{ConnectorSync, SyncHandler};
 use crate::ingestion::runs::find;
-use crate::service::AdminService;
 
 /// How often a stream is started again after another run has taken its place and ended unseen.
 const START_ATTEMPTS: usize = 4;
 
 /// Returns the runs that are reading a connector's streams.
-pub(super) fn open_runs(admin: &AdminService, connector: &Connector) -> Result<Vec<RunId>, Error> {
-    let all =
-        admin.services().catalog.view().scan::<OpenRuns>(&(connector.tenant_id, connector.id))?;
+pub(super) fn open_runs(handler: &SyncHandler, connector: &Connector) -> Result<Vec<RunId>, Error> {
+    let all = handler
+        .base
+        .services()
+        .catalog
+        .view()
+        .scan::<OpenRuns>(&(connector.tenant_id, connector.id))?;
     Ok(all.into_iter().map(|(_, run)| run).collect())
 }
 
@@ -35,14 +38,16 @@ impl ConnectorSync {
     }
 
     async fn read(&self, at: usize, stream: &str) -> Result<Run, Error> {
-        let (services, scope) = (self.admin.services(), RunScope::Incremental);
+        let (services, scope) = (self.handler.base.services(), RunScope::Incremental);
         for attempt in 0..START_ATTEMPTS {
             // A refusal is remembered like any other result, so each attempt has its own ID.
             let by = self.by.step(&format!("{stream} {attempt}"));
             if let Ok(Some(started)) = services.catalog.previous_result(&by) {
                 return succeeded(self.follow(at, started.id.parse()?).await?);
             }
-            while let Some(open) = self.admin.active_run(&self.connector, stream, scope)? {
+            while let Some(open) =
+                self.handler.connectors.active_run(&self.connector, stream, scope)?
+            {
                 if open.mode == RunMode::Streaming {
                     return Ok(self.adopt(at, open));
                 }
@@ -65,9 +70,9 @@ impl ConnectorSync {
     async fn follow(&self, at: usize, id: RunId) -> Result<Run, Error> {
         let mut shown = None;
         let check = || {
-            let run = find(&self.admin.services().catalog, self.connector.tenant_id, id)?;
+            let run = find(&self.handler.base.services().catalog, self.connector.tenant_id, id)?;
             if shown.as_ref() != Some(&run) {
-                let message = self.admin.run_message(&run);
+                let message = self.handler.connectors.run_message(&run);
                 let counted = shown.replace(run.clone()).map_or(0, |old: Run| old.counts.rejected);
                 self.update(|progress| {
                     let runs = &mut progress.streams[at].runs;
@@ -85,7 +90,7 @@ impl ConnectorSync {
 
     /// Accepts a streaming run, which never ends, as the stream's reader.
     fn adopt(&self, at: usize, run: Run) -> Run {
-        let message = self.admin.run_message(&run);
+        let message = self.handler.connectors.run_message(&run);
         let mut notice = format!(
             "run {} is streaming {}, so the sync covers only the records that it has committed",
             run.id, run.entity

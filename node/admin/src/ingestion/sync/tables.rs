@@ -20,10 +20,11 @@ const INDEXES: List = |progress| &mut progress.indexes;
 impl ConnectorSync {
     /// Returns once everything that depends on these runs has their records.
     pub(super) async fn update_tables(&self, runs: &[Run]) -> Result<(), Error> {
-        let (services, tenant) = (self.admin.services(), self.connector.tenant_id);
+        let (services, tenant) = (self.handler.base.services(), self.connector.tenant_id);
         let tables = self.await_silver(runs).await?;
-        let marts = dependents::marts(services, self.admin.engine(), tenant, &tables).await?;
-        let indexes = dependents::indexes(services, self.admin.engine(), tenant, &tables)?;
+        let marts =
+            dependents::marts(services, self.handler.base.engine(), tenant, &tables).await?;
+        let indexes = dependents::indexes(services, self.handler.base.engine(), tenant, &tables)?;
         self.list(MARTS, marts.iter().map(|(layer, name)| format!("{layer}.{name}")));
         self.list(INDEXES, indexes.iter().map(IndexGoal::name));
         // A Platinum mart can read the vectors of an index.
@@ -45,7 +46,7 @@ impl ConnectorSync {
 
     /// Waits for merges, rebuilds and lookups, and returns the tables that they change.
     async fn await_silver(&self, runs: &[Run]) -> Result<Vec<Table>, Error> {
-        let catalog = &self.admin.services().catalog;
+        let catalog = &self.handler.base.services().catalog;
         let mut rest = catalog.view().tables(self.connector.tenant_id)?;
         // A change table is committed together with its table.
         rest.retain(|table| table.layer == Layer::Silver && !table.name.ends_with("__changes"));
@@ -61,7 +62,7 @@ impl ConnectorSync {
                 // A streaming, failed or cancelled run does not wait for its merges.
                 let last = last_queued(&catalog.view(), table)?;
                 self.until(|| Ok(is_merged(&catalog.view(), table, last)?.then_some(()))).await?;
-                await_table(self.admin.services(), table.id).await?;
+                await_table(self.handler.base.services(), table.id).await?;
             }
             let version = catalog.view().version()?;
             for table in &step {
@@ -82,7 +83,8 @@ impl ConnectorSync {
         if marts.is_empty() {
             return Ok(());
         }
-        let mut failures = self.admin.make_current(self.connector.tenant_id, marts.clone()).await?;
+        let mut failures =
+            self.handler.marts.make_current(self.connector.tenant_id, marts.clone()).await?;
         for (layer, name) in marts {
             let name = format!("{layer}.{name}");
             self.settle(MARTS, &name, failures.remove(&name).map(|e| e.message));

@@ -22,8 +22,7 @@ use lakewright_metrics::report::is_report_file;
 use lakewright_proto::{Error, Layer, TenantId, invalid};
 use lakewright_query::{LoadedPack, query_error};
 
-use super::Stored;
-use crate::service::AdminService;
+use super::{MigrationHandler, Stored};
 use readers::DailyMarts;
 
 /// Gives a stored query the days that it got.
@@ -49,18 +48,18 @@ fn no_query() -> Error {
 }
 
 /// Converts metrics, reports and saved queries, and has the marts published again.
-pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
-    let packs = admin.engine().packs(tenant.id)?;
+pub(super) async fn run(handler: &MigrationHandler, tenant: &Tenant) -> Result<(), Error> {
+    let packs = handler.base.engine().packs(tenant.id)?;
     let marts = DailyMarts::find(tenant, &packs);
     for pack in packs.iter() {
-        convert_pack(admin, tenant.id, &marts, pack).await?;
+        convert_pack(handler, tenant.id, &marts, pack).await?;
     }
-    convert_saved(admin, tenant.id, &marts).await?;
-    republish(admin, tenant.id, &marts).await
+    convert_saved(handler, tenant.id, &marts).await?;
+    republish(handler, tenant.id, &marts).await
 }
 
 async fn convert_pack(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     tenant: TenantId,
     marts: &DailyMarts,
     pack: &LoadedPack,
@@ -76,15 +75,15 @@ async fn convert_pack(
     if files == pack.files {
         return Ok(());
     }
-    super::packs::replace(admin, tenant, pack, files).await
+    super::pack_files::replace(handler, tenant, pack, files).await
 }
 
 async fn convert_saved(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     tenant: TenantId,
     marts: &DailyMarts,
 ) -> Result<(), Error> {
-    let catalog = &admin.services().catalog;
+    let catalog = &handler.base.services().catalog;
     let saved = catalog.view().scan::<Bookmarks>(&tenant)?;
     for (key, bookmark) in saved {
         match documents::address(&bookmark.address, &marts.plain_reader()) {
@@ -97,7 +96,7 @@ async fn convert_saved(
             Err(_) => {
                 let subject = format!("saved reports of user {}", key.1);
                 let advice = "a report reads the earlier days of a mart; name MART__days in it";
-                super::alert(admin, tenant, &subject, advice).await?;
+                super::alert(handler, tenant, &subject, advice).await?;
             }
         }
     }
@@ -107,11 +106,11 @@ async fn convert_saved(
 /// Ends the Iceberg snapshots that have all days under a mart's name. They would otherwise stay
 /// until its rows change.
 async fn republish(
-    admin: &AdminService,
+    handler: &MigrationHandler,
     tenant: TenantId,
     marts: &DailyMarts,
 ) -> Result<(), Error> {
-    let catalog = &admin.services().catalog;
+    let catalog = &handler.base.services().catalog;
     for name in marts.names() {
         let publication =
             catalog.view().get::<Publications>(&(tenant, Layer::Gold, name.clone()))?;

@@ -5,6 +5,7 @@ mod files;
 use std::sync::Arc;
 use std::time::Duration;
 
+use lakewright_actors::runtime::turns::Turns;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, FleetCommand};
 use lakewright_catalog::records::Tenant;
@@ -22,7 +23,8 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
 use self::files::{Chunks, Outgoing, file_name, is_portable};
-use crate::service::{AdminService, Responses};
+use crate::base::Base;
+use crate::follow::Responses;
 
 /// The last file. An export without it is incomplete.
 const MANIFEST: &str = "manifest.json";
@@ -46,12 +48,19 @@ struct Export {
     tables: Vec<Table>,
 }
 
-impl AdminService {
+/// Exports the data of a tenant.
+#[derive(Clone)]
+pub(crate) struct ExportHandler {
+    pub base: Arc<Base>,
+    pub exporting: Arc<Turns>,
+}
+
+impl ExportHandler {
     pub(crate) async fn export_tenant_data(
         &self,
         request: Request<pb::ExportTenantDataRequest>,
     ) -> Result<Responses<pb::TenantDataChunk>, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ExportData)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ExportData)?;
         let client = request.extensions().get::<Client>().copied().unwrap_or_default();
         let id = caller.tenant.id;
         let turn = self.exporting.take(id).await.ok_or_else(|| {
@@ -62,18 +71,18 @@ impl AdminService {
         let tables = planned_tables(&session, &request.get_ref().schemas).await?;
         let note =
             FleetCommand::NoteExport { version: session.version(), tables: tables.len() as u64 };
-        self.propose(&caller.principal, "", Command::Fleet(id, note)).await?;
+        self.base.propose(&caller.principal, "", Command::Fleet(id, note)).await?;
         // The dispatcher records the call only in the caller's own tenant.
         if caller.principal.tenant_id != id {
             let client = Client { is_export: true, ..client };
             let actor = Actor { tenant: id, ..caller.principal.actor(client) };
             let names = tables.iter().map(|table| format!("{}.{}", table.schema, table.name));
-            self.engine().activity().call(&actor, "export_tenant_data", names.collect(), None);
+            self.base.engine().activity().call(&actor, "export_tenant_data", names.collect(), None);
         }
         let export = Export { tenant: caller.tenant, session, tables };
         let (chunks, responses) = mpsc::channel(4);
-        let stop = self.services().stop_fetching.clone();
-        self.services().work.spawn(async move {
+        let stop = self.base.services().stop_fetching.clone();
+        self.base.services().work.spawn(async move {
             let sent = stop.run_until_cancelled(Box::pin(export.send(&chunks))).await;
             let stopping = || Error::new(ErrorCode::Unavailable, "the node is shutting down");
             drop(turn);
@@ -87,13 +96,13 @@ impl AdminService {
 
     /// Returns an engine that has no query timeout, and leaves the node's caches alone.
     fn export_engine(&self) -> QueryEngine {
-        let services = self.services();
+        let services = self.base.services();
         let options = QueryOptions {
             timeout: MAX_DURATION,
             column_cache: 0,
             disk_cache: 0,
             partitions: 1,
-            ..self.engine().options().clone()
+            ..self.base.engine().options().clone()
         };
         QueryEngine::new(
             services.catalog.clone(),

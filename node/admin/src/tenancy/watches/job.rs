@@ -4,6 +4,7 @@
 //! again, with the rights that its owner has then.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lakewright_actors::alerts::webhooks::{ATTEMPTS, Sender, next_attempt};
@@ -21,11 +22,11 @@ use lakewright_query::activity::{Actor, Client};
 use lakewright_storage::clock::{cluster_us, now_us};
 use sha2::{Digest as _, Sha256};
 
+use super::mail::MailingHandler;
 use super::messages::Crossing;
 use super::subject::Reading;
-use super::{KIND, mail};
+use super::{KIND, WatchHandler, mail};
 use crate::answers::{Answers, owner};
-use crate::service::AdminService;
 
 /// A period or a week can begin without a change of the data.
 const INTERVAL: Duration = Duration::from_secs(3_600);
@@ -35,7 +36,9 @@ const REST: u32 = 10;
 /// Checks a tenant's watches when it changes.
 pub struct WatchJob {
     /// Opens the owners' sessions.
-    pub admin: AdminService,
+    pub handler: Arc<WatchHandler>,
+    /// Sends the mailings.
+    pub mailings: Arc<MailingHandler>,
     /// Delivers the messages.
     pub sender: Sender,
 }
@@ -67,7 +70,7 @@ impl TenantJob for WatchJob {
     }
 
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
-        let view = self.admin.services().catalog.view();
+        let view = self.handler.base.services().catalog.view();
         let is_idle =
             view.scan::<Watches>(&tenant)?.is_empty() && view.scan::<Mailings>(&tenant)?.is_empty();
         Ok(!is_idle && view.get::<Tenants>(&tenant)?.is_some_and(|t| t.status == Status::Active))
@@ -75,7 +78,7 @@ impl TenantJob for WatchJob {
 
     #[boxed]
     async fn run(&self, tenant: TenantId, state: &mut Self::State) -> Result<Option<i64>, Error> {
-        let all = self.admin.services().catalog.view().scan::<Watches>(&tenant)?;
+        let all = self.handler.base.services().catalog.view().scan::<Watches>(&tenant)?;
         state.retain(|id, _| all.iter().any(|(_, watch)| watch.state.next == *id));
         let (mut next, rest) = (after(cluster_us(), INTERVAL), REST * all.len() as u32);
         for (key, watch) in all {
@@ -96,7 +99,7 @@ impl TenantJob for WatchJob {
             }
             next = next.min(pause.until);
         }
-        let next_mail = mail::serve(&self.admin, tenant).await?;
+        let next_mail = mail::serve(&self.mailings, tenant).await?;
         Ok(Some(next.min(next_mail.unwrap_or(next))))
     }
 }
@@ -104,7 +107,7 @@ impl TenantJob for WatchJob {
 impl WatchJob {
     /// Sends at most one message. Recording it changes the tenant, so the job then runs again.
     async fn check(&self, key: &BookmarkKey, watch: &Watch) -> Result<(), Error> {
-        let catalog = &self.admin.services().catalog;
+        let catalog = &self.handler.base.services().catalog;
         let (bookmark, stored) = {
             let view = catalog.view();
             (view.get::<Bookmarks>(key)?, view.get::<Watches>(key)?)
@@ -112,7 +115,7 @@ impl WatchJob {
         let Some(bookmark) = bookmark.filter(|_| stored.as_ref() == Some(watch)) else {
             return Ok(());
         };
-        let Ok(webhook) = self.admin.destination(key, watch)? else { return Ok(()) };
+        let Ok(webhook) = self.handler.destination(key, watch)? else { return Ok(()) };
         let mut state =
             WatchState { has_failed: false, delivery_error: None, ..watch.state.clone() };
         let due = match Box::pin(self.due(key, &bookmark, watch, state.clone())).await {
@@ -149,7 +152,7 @@ impl WatchJob {
         watch: &Watch,
         alert: &Alert,
     ) -> Result<Option<String>, Error> {
-        let (services, tenant) = (self.admin.services(), webhook.tenant_id);
+        let (services, tenant) = (self.handler.base.services(), webhook.tenant_id);
         let secret = services.secrets.open_webhook(tenant, &webhook.name, &webhook.secret)?;
         // A retry with other figures must not be taken for a duplicate.
         let hash = Sha256::digest(format!("{} {}", watch.state.next, alert.message));
@@ -165,8 +168,8 @@ impl WatchJob {
         watch: &Watch,
         state: WatchState,
     ) -> Result<Option<Due>, Error> {
-        let owner = owner(&self.admin, key.0, key.1)?;
-        let session = self.admin.session_of(&owner, None)?;
+        let owner = owner(&self.handler.base, key.0, key.1)?;
+        let session = self.handler.base.session_of(&owner, None)?;
         let week = Period::containing(Grain::Week, session.definitions()?.calendar.today())
             .start()
             .to_string();
@@ -174,7 +177,7 @@ impl WatchJob {
         if !needs_digest && watch.above.is_none() && watch.below.is_none() {
             return Ok(None);
         }
-        let answers = Answers::unlogged(&self.admin, &owner, session.clone())?;
+        let answers = Answers::unlogged(&self.handler.reports, &owner, session.clone())?;
         let reading = Reading::at(&answers, &bookmark.address, watch).await?;
         let due = match reading.crossing(watch).filter(|crossing| crossing.hash != state.crossed) {
             Some(Crossing { hash, message }) => {
@@ -189,7 +192,7 @@ impl WatchJob {
         let tables = Vec::from_iter(reading.tables(&session).await?);
         let client = Client { protocol: KIND, is_export: true, ..Client::default() };
         let actor = Actor { tenant: key.0, user: owner.principal.email, client };
-        self.admin.engine().activity().call(&actor, "Watch", tables, None);
+        self.handler.base.engine().activity().call(&actor, "Watch", tables, None);
         Ok(Some(due))
     }
 }

@@ -7,10 +7,12 @@ mod messages;
 mod subject;
 
 pub use job::WatchJob;
+use std::sync::Arc;
+
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, Resource, Tagged as _};
-use lakewright_catalog::keyspace::{Bookmarks, Mailings, Watches, Webhooks};
+use lakewright_catalog::keyspace::{Mailings, Watches, Webhooks};
 use lakewright_catalog::records::{Bookmark, BookmarkKey, Integration, Watch, WatchState, Webhook};
 use lakewright_metrics::report::Saved;
 use lakewright_proto::{Error, ErrorCode, Feature, invalid};
@@ -23,8 +25,8 @@ use self::subject::Reading;
 use super::bookmarks::new_key;
 use super::reports::Source;
 use crate::access::Caller;
-use crate::answers::Answers;
-use crate::service::AdminService;
+use crate::answers::{Answers, ReportHandler};
+use crate::base::Base;
 
 /// Alert kind: a message of a watch.
 pub const KIND: &str = "watch";
@@ -73,13 +75,15 @@ pub(crate) fn record(asked: pb::Watch) -> Result<Watch, Error> {
 
 /// Fails unless a session can answer the question or the report of a watch.
 pub(crate) async fn check_question(
-    admin: &AdminService,
+    handler: &WatchHandler,
     caller: &Caller,
     session: QuerySession,
     address: &str,
     watch: &Watch,
 ) -> Result<(), Error> {
-    Reading::at(&Answers::unlogged(admin, caller, session)?, address, watch).await.map(drop)
+    Reading::at(&Answers::unlogged(&handler.reports, caller, session)?, address, watch)
+        .await
+        .map(drop)
 }
 
 /// The saved item that holds a watch.
@@ -101,12 +105,19 @@ fn require_owner(caller: &Caller, key: &BookmarkKey) -> Result<(), Error> {
     Err(Error::new(ErrorCode::PermissionDenied, message))
 }
 
-impl AdminService {
+/// Handles the calls on watches.
+#[derive(Clone)]
+pub struct WatchHandler {
+    pub(crate) base: Arc<Base>,
+    pub(crate) reports: Arc<ReportHandler>,
+}
+
+impl WatchHandler {
     pub(crate) async fn set_watch(
         &self,
         request: Request<pb::SetWatchRequest>,
     ) -> Result<pb::WatchStatus, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let r = request.into_inner();
         let Watched { key, bookmark, is_reference, .. } =
             self.watched_part(&caller, &r.id, &r.figure)?;
@@ -119,29 +130,31 @@ impl AdminService {
                     "there is no destination {webhook:?} that receives watched questions"
                 )));
             }
-            let count = self.services().catalog.view().scan::<Watches>(&key.0)?.len();
+            let count = self.base.services().catalog.view().scan::<Watches>(&key.0)?.len();
             if status.watch.is_none() && count >= MAX_WATCHES {
                 let message = format!("a tenant can have at most {MAX_WATCHES} watches");
                 return Err(Error::new(ErrorCode::ResourceExhausted, message));
             }
             if !r.figure.is_empty() {
-                self.services().catalog.require(Feature::Version2)?;
+                self.base.services().catalog.require(Feature::Version2)?;
             }
-            let session = self.session_of(&caller, None)?;
+            let session = self.base.session_of(&caller, None)?;
             check_question(self, &caller, session, &bookmark.address, watch).await?;
         }
         let (by, expected) = (&caller.principal, Resource::Watch(key.clone()).at(&r.etag));
-        let is_mailed = self.services().catalog.view().get::<Mailings>(&key)?.is_some();
+        let is_mailed = self.base.services().catalog.view().get::<Mailings>(&key)?.is_some();
         let command = match watch {
             None if is_reference && !is_mailed => Command::SetBookmark(key.clone(), None),
             watch => {
                 if is_reference {
-                    self.propose(by, "", Command::SetBookmark(key.clone(), Some(bookmark))).await?;
+                    self.base
+                        .propose(by, "", Command::SetBookmark(key.clone(), Some(bookmark)))
+                        .await?;
                 }
                 Command::SetWatch(key.clone(), watch)
             }
         };
-        self.propose_if(by, "", expected, command).await?;
+        self.base.propose_if(by, "", expected, command).await?;
         self.watch_status(&key)
     }
 
@@ -149,10 +162,10 @@ impl AdminService {
         &self,
         request: Request<pb::BookmarkRequest>,
     ) -> Result<pb::WatchStatus, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let r = request.into_inner();
         let watched = self.watched_part(&caller, &r.id, &r.figure)?;
-        let figures = self.watched_figures(&caller, &watched.report)?.into_iter();
+        let figures = self.reports.watched_figures(&caller, &watched.report)?.into_iter();
         let figures = figures.map(|(_, title)| title).collect();
         Ok(pb::WatchStatus { figures, ..self.watch_status(&watched.key)? })
     }
@@ -164,8 +177,8 @@ impl AdminService {
 
     /// Like [`Self::watched`], for the figure with a title, unless that is empty.
     fn watched_part(&self, caller: &Caller, id: &str, figure: &str) -> Result<Watched, Error> {
-        let Some(stored) = self.find_report(caller, id)? else {
-            let (key, bookmark) = self.bookmark(caller.tenant.id, id)?;
+        let Some(stored) = self.reports.find_report(caller, id)? else {
+            let (key, bookmark) = self.base.bookmark(caller.tenant.id, id)?;
             require_owner(caller, &key)?;
             if !figure.is_empty() {
                 return Err(invalid("only a report has figures that can be watched separately"));
@@ -193,28 +206,10 @@ impl AdminService {
             let parsed = Saved::parse(&item.address).ok().flatten();
             parsed.is_some_and(|parsed| parsed.address().is_ok_and(|text| text == address))
         };
-        let existing = self.items_of(caller)?.into_iter().find(|(_, item)| is_same(item));
+        let existing = self.base.items_of(caller)?.into_iter().find(|(_, item)| is_same(item));
         let (key, bookmark) = existing
             .unwrap_or_else(|| (new_key(caller), Bookmark { name, address, is_pinned: false }));
         Ok(Watched { key, bookmark, is_reference: true, report })
-    }
-
-    fn items_of(&self, caller: &Caller) -> Result<Vec<(BookmarkKey, Bookmark)>, Error> {
-        let owner = (caller.tenant.id, caller.principal.user_id);
-        Ok(self.services().catalog.view().scan::<Bookmarks>(&owner)?)
-    }
-
-    /// Returns the item and the title of each figure of a report that the caller watches.
-    pub(super) fn watched_figures(
-        &self,
-        caller: &Caller,
-        id: &str,
-    ) -> Result<Vec<(BookmarkKey, String)>, Error> {
-        let figure = |(key, item): (BookmarkKey, Bookmark)| match Saved::parse(&item.address) {
-            Ok(Some(Saved::Figure { report, title })) if report == id => Some((key, title)),
-            _ => None,
-        };
-        Ok(self.items_of(caller)?.into_iter().filter_map(figure).collect())
     }
 
     /// Returns a watch's webhook, or why nothing can be sent to it.
@@ -224,7 +219,7 @@ impl AdminService {
         watch: &Watch,
     ) -> Result<Result<Webhook, &'static str>, Error> {
         let (view, name) =
-            (self.services().catalog.view(), watch.webhook.clone().unwrap_or_default());
+            (self.base.services().catalog.view(), watch.webhook.clone().unwrap_or_default());
         let is_paused = view.site()?.pauses(&Integration::Webhook(key.0, name.clone()));
         Ok(match view.get::<Webhooks>(&(key.0, name))? {
             None => Err("its destination was deleted"),
@@ -237,14 +232,14 @@ impl AdminService {
     }
 
     fn watch_status(&self, key: &BookmarkKey) -> Result<pb::WatchStatus, Error> {
-        let all = self.services().catalog.view().scan::<Webhooks>(&key.0)?;
+        let all = self.base.services().catalog.view().scan::<Webhooks>(&key.0)?;
         let webhooks = all
             .into_iter()
             .map(|(_, own)| own)
             .filter(accepts_watches)
             .map(|own| own.name)
             .collect();
-        let stored = self.services().catalog.view().get::<Watches>(key)?;
+        let stored = self.base.services().catalog.view().get::<Watches>(key)?;
         let etag = stored.etag();
         let Some(watch) = stored else {
             return Ok(pb::WatchStatus { webhooks, etag, ..Default::default() });

@@ -93,13 +93,13 @@ pub(super) fn request(cx: Context<'_>, steps: &mut [PackStep]) -> Result<(), Err
     let Some(last) = steps.len().checked_sub(1) else { return Ok(()) };
     let tenant = cx.id();
     let named = |loaded: &Arc<LoadedPack>| (loaded.pack.name().to_owned(), Arc::clone(loaded));
-    let before = Pinned::from_iter(cx.admin.engine().packs(tenant)?.iter().map(named));
+    let before = Pinned::from_iter(cx.handler.base.engine().packs(tenant)?.iter().map(named));
     let mut after = before.clone();
     for step in steps.iter() {
         after.retain(|name, _| step.candidate.former_name.as_ref() != Some(name));
         after.extend([named(&step.candidate.pack)]);
     }
-    let catalog = &cx.admin.services().catalog;
+    let catalog = &cx.handler.base.services().catalog;
     for (name, loaded) in &after {
         require_fed([&before, &after], loaded)?;
         for entity in loaded.pack.entities() {

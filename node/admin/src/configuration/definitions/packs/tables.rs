@@ -33,12 +33,12 @@ pub(super) struct StoredTables<'a> {
 
 /// Returns the pack version that last defined a table.
 fn pack_of(cx: Context<'_>, table: &Table) -> Result<Arc<Pack>, Error> {
-    let services = cx.admin.services();
+    let services = cx.handler.base.services();
     Ok(services.packs.pack(&services.catalog, table.pack.as_deref().unwrap_or_default())?)
 }
 
 fn has_expired(cx: Context<'_>, table: &Table) -> Result<bool, Error> {
-    Ok(cx.admin.services().catalog.view().retained_offsets(table)?.is_some())
+    Ok(cx.handler.base.services().catalog.view().retained_offsets(table)?.is_some())
 }
 
 fn shares_stream(table: &Table, entity: &Entity) -> bool {
@@ -48,7 +48,7 @@ fn shares_stream(table: &Table, entity: &Entity) -> bool {
 impl<'a> StoredTables<'a> {
     /// `defined` has the tables of all packs as they will be.
     pub(super) fn read(cx: Context<'a>, defined: &BTreeSet<&str>) -> Result<Self, Error> {
-        let view = cx.admin.services().catalog.view();
+        let view = cx.handler.base.services().catalog.view();
         let mut all = Vec::new();
         for (_, table) in view.scan::<Tables>(&(cx.id(), Layer::Silver))? {
             if table.buckets > 0 {
@@ -80,7 +80,8 @@ impl<'a> StoredTables<'a> {
             let entity = entity.name().to_owned();
             all.push(Renaming { table, entity, columns, retyped: Vec::new() });
         }
-        let (_, plans) = plan_renamed(self.cx.admin.services(), self.cx.id(), &pack.pack, &all)?;
+        let (_, plans) =
+            plan_renamed(self.cx.handler.base.services(), self.cx.id(), &pack.pack, &all)?;
         for (entity, plan) in pack.pack.entities().iter().zip(plans) {
             let renaming = all.iter_mut().find(|renaming| renaming.entity == entity.name());
             let Some((renaming, evolution)) = renaming.zip(plan.evolution) else { continue };
@@ -104,7 +105,7 @@ impl<'a> StoredTables<'a> {
         renamed_from: &RenamedFrom,
     ) -> Result<Option<Table>, Error> {
         let tenant = self.cx.id();
-        let view = self.cx.admin.services().catalog.view();
+        let view = self.cx.handler.base.services().catalog.view();
         let is_or_was_entity = |table: &Table| {
             let former = view.former_names(tenant, Renamed::Entity(table.id)).unwrap_or_default();
             table.subject == entity.name()
@@ -130,7 +131,7 @@ impl<'a> StoredTables<'a> {
 
     /// Fails if a new table would get the rows of one that leaves its pack.
     pub(super) fn require_no_copies(&self) -> Result<(), Error> {
-        let catalog = &self.cx.admin.services().catalog;
+        let catalog = &self.cx.handler.base.services().catalog;
         for table in self.predecessors.omitted().filter(|table| table.rows > 0) {
             for entity in self.created.iter().filter(|entity| shares_stream(table, entity)) {
                 let old = pack_of(self.cx, table)?;
@@ -159,7 +160,7 @@ fn check_new_entity_name(cx: Context<'_>, table: &Table, pack: &LoadedPack) -> R
     let repairs = KeyRepair::read(&pack.files).unwrap_or_default();
     let cause = if has_expired(cx, table)? {
         "source records of its table have expired from Bronze"
-    } else if cx.admin.services().catalog.view().erasure_generation(&table.tenant_id)? > 0 {
+    } else if cx.handler.base.services().catalog.view().erasure_generation(&table.tenant_id)? > 0 {
         "erasures recognize rows by their IDs"
     } else if repairs.contains_key(&table.subject) {
         "the keys of its table have been repaired"
@@ -253,7 +254,7 @@ pub(super) async fn require_fit(
     }
     // Versions of an entity are compared under one name.
     let new = Arc::new(alter::parse(&alter::rename_entity(&pack.files, entity, &table.subject)?)?);
-    for loss in losses(cx.admin.services(), table, &pack_of(cx, table)?, &new).await? {
+    for loss in losses(cx.handler.base.services(), table, &pack_of(cx, table)?, &new).await? {
         let renamed = columns.iter().find(|(old, _)| *old == loss.column);
         if retyped.contains(renamed.map_or(&loss.column, |(_, new)| new)) {
             let count = match cx.caller.can(Action::QueryData) {

@@ -9,11 +9,11 @@ use lakewright_marts::Candidate;
 use lakewright_proto::Error;
 
 use crate::configuration::change::Context;
-use crate::ingestion::connector_delete::deleted_at;
+use crate::succession::deleted_at;
 
 /// Returns the commands for the tables that a pack version renames.
 pub(super) fn renames(cx: Context<'_>, candidate: &Candidate) -> Result<Vec<Command>, Error> {
-    let view = cx.admin.services().catalog.view();
+    let view = cx.handler.base.services().catalog.view();
     let mut commands = Vec::new();
     for rename in candidate.entities.iter().filter_map(|plan| plan.rename.as_ref()) {
         let table = view.table(rename.table)?;

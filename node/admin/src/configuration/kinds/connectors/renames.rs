@@ -14,7 +14,7 @@ use serde_json::Value;
 use super::{KIND, Source};
 use crate::configuration::change::Context;
 use crate::configuration::renames::{Predecessors, Stored};
-use crate::ingestion::connector_delete::{deleted_at, is_same_source};
+use crate::succession::{deleted_at, is_same_source};
 
 /// A tenant's connectors, including the deleted ones, whose rows are still in its tables.
 pub(super) struct StoredConnectors<'a> {
@@ -37,7 +37,7 @@ pub(super) fn reads_same_records(old: &Connector, new: &Source) -> bool {
 
 /// Returns whether a connector has stored records that have not been undone.
 fn has_records(cx: Context<'_>, connector: &Connector) -> Result<bool, Error> {
-    let view = cx.admin.services().catalog.view();
+    let view = cx.handler.base.services().catalog.view();
     for (_, id) in view.scan::<SourceShards>(&(cx.id(), connector.id))? {
         let end = view.get::<Shards>(&id)?.map_or(0, |shard| shard.next_offset);
         if end > 0 && !OffsetSet::from(0..end).without(&view.withdrawn(id)?).is_empty() {
@@ -49,7 +49,7 @@ fn has_records(cx: Context<'_>, connector: &Connector) -> Result<bool, Error> {
 
 /// Returns the streams from which a connector has stored records.
 fn streams_read(cx: Context<'_>, connector: &Connector) -> Result<Vec<String>, Error> {
-    let view = cx.admin.services().catalog.view();
+    let view = cx.handler.base.services().catalog.view();
     let mut streams = Vec::new();
     for ((_, _, stream, _), id) in view.scan::<SourceShards>(&(cx.id(), connector.id))? {
         if view.get::<Shards>(&id)?.is_some_and(|shard| shard.next_offset > 0) {
@@ -61,7 +61,7 @@ fn streams_read(cx: Context<'_>, connector: &Connector) -> Result<Vec<String>, E
 
 impl<'a> StoredConnectors<'a> {
     pub(super) fn read(cx: Context<'a>, is_declared: impl Fn(&str) -> bool) -> Result<Self, Error> {
-        let view = cx.admin.services().catalog.view();
+        let view = cx.handler.base.services().catalog.view();
         let mut all =
             Vec::from_iter(view.scan::<Connectors>(&cx.id())?.into_iter().map(|(_, c)| c));
         all.retain(|connector| !connector.reads_uploads());

@@ -14,17 +14,16 @@ use lakewright_server::auth::Action;
 use tonic::Request;
 
 use super::context::{Directory, MailedReport, is_report, zone};
-use super::schedule;
 use super::server::refusal;
+use super::{MailingHandler, schedule};
 use crate::access::{Caller, not_found};
 use crate::convert::time;
 use crate::pages::page;
-use crate::service::AdminService;
 use crate::tenancy::bookmarks::id_of;
 
 /// Describes a tenant's mailings.
 struct Describer<'a> {
-    admin: &'a AdminService,
+    handler: &'a MailingHandler,
     directory: Directory,
     zone: String,
     server: Option<MailServer>,
@@ -32,16 +31,16 @@ struct Describer<'a> {
 }
 
 impl<'a> Describer<'a> {
-    fn new(admin: &'a AdminService, tenant: TenantId) -> Result<Self, Error> {
-        let catalog = &admin.services().catalog;
+    fn new(handler: &'a MailingHandler, tenant: TenantId) -> Result<Self, Error> {
+        let catalog = &handler.base.services().catalog;
         let server = catalog.view().get::<MailServers>(&tenant)?;
         let is_paused = catalog.view().site()?.pauses(&Integration::Mail(tenant));
-        let directory = Directory::read(admin, tenant)?;
-        Ok(Self { admin, directory, zone: zone(admin, tenant)?, server, is_paused })
+        let directory = Directory::read(&handler.base, tenant)?;
+        Ok(Self { handler, directory, zone: zone(&handler.base, tenant)?, server, is_paused })
     }
 
     fn mailing(&self, key: &BookmarkKey, mailing: &Mailing) -> Result<pb::Mailing, Error> {
-        let report = MailedReport::of(self.admin, key)?;
+        let report = MailedReport::of(&self.handler.base, key)?;
         let addresses = mailing.recipients.iter().filter_map(|one| self.directory.address(one));
         Ok(pb::Mailing {
             id: id_of(key),
@@ -105,27 +104,23 @@ impl<'a> Describer<'a> {
     }
 }
 
-/// Handles the calls on mailings.
-pub(crate) struct MailingCalls<'a>(pub &'a AdminService);
-
-impl MailingCalls<'_> {
-    pub async fn set_mailing(
+impl MailingHandler {
+    pub(crate) async fn set_mailing(
         &self,
         request: Request<pb::SetMailingRequest>,
     ) -> Result<pb::Mailing, Error> {
-        let admin = self.0;
-        let caller = admin.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let r = request.into_inner();
-        let watched = admin.watched(&caller, &r.report)?;
+        let watched = self.watches.watched(&caller, &r.report)?;
         if !is_report(&watched.bookmark.address) {
             return Err(invalid("only a report can be sent by e-mail; add the question to one"));
         }
         let schedule = schedule::parse(&r.schedule.unwrap_or_default())?;
-        let describer = Describer::new(admin, caller.tenant.id)?;
+        let describer = Describer::new(self, caller.tenant.id)?;
         let server = describer.server.as_ref().ok_or_else(|| refusal(MailFault::NotSetUp))?;
         let recipients = describer.directory.recipients(&r.recipients)?;
         // A recipient who is suspended for a while need not be removed.
-        let old = admin.services().catalog.view().get::<Mailings>(&watched.key)?;
+        let old = self.base.services().catalog.view().get::<Mailings>(&watched.key)?;
         let mut added = recipients.clone();
         added.retain(|one| old.as_ref().is_none_or(|old| !old.recipients.contains(one)));
         if let Some(problem) = describer.refused_recipient(&added, server) {
@@ -134,22 +129,22 @@ impl MailingCalls<'_> {
         let key = watched.key;
         if watched.is_reference {
             let save = Command::SetBookmark(key.clone(), Some(watched.bookmark));
-            admin.propose(&caller.principal, "", save).await?;
+            self.base.propose(&caller.principal, "", save).await?;
         }
         let set = Command::Mail(key.0, MailCommand::Set(key.clone(), schedule, recipients));
         let expected = Resource::Mailing(key.clone()).at(&r.etag);
-        admin.propose_if(&caller.principal, "", expected, set).await?;
+        self.base.propose_if(&caller.principal, "", expected, set).await?;
         self.describe(&key)
     }
 
-    pub async fn list_mailings(
+    pub(crate) async fn list_mailings(
         &self,
         request: Request<pb::ListMailingsRequest>,
     ) -> Result<pb::ListMailingsResponse, Error> {
         let r = request.get_ref();
-        let caller = self.0.caller(&request, &r.tenant, permission(r.any_owner))?;
-        let describer = Describer::new(self.0, caller.tenant.id)?;
-        let mut stored = self.0.services().catalog.view().scan::<Mailings>(&caller.tenant.id)?;
+        let caller = self.base.caller(&request, &r.tenant, permission(r.any_owner))?;
+        let describer = Describer::new(self, caller.tenant.id)?;
+        let mut stored = self.base.services().catalog.view().scan::<Mailings>(&caller.tenant.id)?;
         stored.retain(|(key, _)| r.any_owner || key.1 == caller.principal.user_id);
         let described = stored.iter().map(|(key, mailing)| describer.mailing(key, mailing));
         let mut described = described.collect::<Result<Vec<_>, _>>()?;
@@ -160,31 +155,31 @@ impl MailingCalls<'_> {
         Ok(pb::ListMailingsResponse { mailings, next_page_token, has_server, zone: describer.zone })
     }
 
-    pub async fn send_mailing(
+    pub(crate) async fn send_mailing(
         &self,
         request: Request<pb::MailingRequest>,
     ) -> Result<pb::Mailing, Error> {
         let (caller, key, _) = self.named(&request)?;
-        if self.0.services().catalog.view().get::<MailServers>(&key.0)?.is_none() {
+        if self.base.services().catalog.view().get::<MailServers>(&key.0)?.is_none() {
             return Err(refusal(MailFault::NotSetUp));
         }
         let send = Command::Mail(key.0, MailCommand::SendNow(key.clone()));
-        self.0.propose(&caller.principal, "", send).await?;
+        self.base.propose(&caller.principal, "", send).await?;
         self.describe(&key)
     }
 
-    pub async fn delete_mailing(
+    pub(crate) async fn delete_mailing(
         &self,
         request: Request<pb::MailingRequest>,
     ) -> Result<pb::Mailing, Error> {
         let (caller, key, bookmark) = self.named(&request)?;
         let deleted = self.describe(&key)?;
-        let is_watched = self.0.services().catalog.view().get::<Watches>(&key)?.is_some();
+        let is_watched = self.base.services().catalog.view().get::<Watches>(&key)?.is_some();
         let is_reference = matches!(Saved::parse(&bookmark.address), Ok(Some(Saved::OfPack(_))));
         let delete = Command::Mail(key.0, MailCommand::Delete(key.clone()));
-        self.0.propose(&caller.principal, "", delete).await?;
+        self.base.propose(&caller.principal, "", delete).await?;
         if is_reference && !is_watched {
-            self.0.propose(&caller.principal, "", Command::SetBookmark(key, None)).await?;
+            self.base.propose(&caller.principal, "", Command::SetBookmark(key, None)).await?;
         }
         Ok(deleted)
     }
@@ -195,19 +190,19 @@ impl MailingCalls<'_> {
         request: &Request<pb::MailingRequest>,
     ) -> Result<(Caller, BookmarkKey, Bookmark), Error> {
         let r = request.get_ref();
-        let caller = self.0.caller(request, &r.tenant, permission(r.any_owner))?;
+        let caller = self.base.caller(request, &r.tenant, permission(r.any_owner))?;
         if r.any_owner {
-            let (key, bookmark) = self.0.bookmark(caller.tenant.id, &r.id)?;
+            let (key, bookmark) = self.base.bookmark(caller.tenant.id, &r.id)?;
             return Ok((caller, key, bookmark));
         }
-        let watched = self.0.watched(&caller, &r.id)?;
+        let watched = self.watches.watched(&caller, &r.id)?;
         Ok((caller, watched.key, watched.bookmark))
     }
 
     fn describe(&self, key: &BookmarkKey) -> Result<pb::Mailing, Error> {
-        let mailing = self.0.services().catalog.view().get::<Mailings>(key)?;
+        let mailing = self.base.services().catalog.view().get::<Mailings>(key)?;
         let mailing = mailing.ok_or_else(|| not_found("the report's e-mail schedule"))?;
-        Describer::new(self.0, key.0)?.mailing(key, &mailing)
+        Describer::new(self, key.0)?.mailing(key, &mailing)
     }
 }
 

@@ -9,14 +9,14 @@ use lakewright_proto::{Error, TenantId, UserId, invalid};
 use lakewright_server::auth::{Action, allowed};
 
 use super::server::parse_address;
-use crate::service::AdminService;
+use crate::base::Base;
 use crate::tenancy::bookmarks::id_of;
 use crate::tenancy::reports::of_pack;
 
 const MAX_RECIPIENTS: usize = 50;
 
-pub(super) fn zone(admin: &AdminService, tenant: TenantId) -> Result<String, Error> {
-    Ok(admin.engine().session(tenant, None)?.definitions()?.calendar.zone.clone())
+pub(super) fn zone(base: &Base, tenant: TenantId) -> Result<String, Error> {
+    Ok(base.engine().session(tenant, None)?.definitions()?.calendar.zone.clone())
 }
 
 /// Returns whether the saved item at an address can have a mailing.
@@ -32,13 +32,13 @@ pub(super) struct MailedReport {
 }
 
 impl MailedReport {
-    pub fn of(admin: &AdminService, key: &BookmarkKey) -> Result<Self, Error> {
-        let bookmark = admin.services().catalog.view().get::<Bookmarks>(key)?;
+    pub fn of(base: &Base, key: &BookmarkKey) -> Result<Self, Error> {
+        let bookmark = base.services().catalog.view().get::<Bookmarks>(key)?;
         let (name, address) = bookmark.map(|saved| (saved.name, saved.address)).unwrap_or_default();
         let existing = match Saved::parse(&address) {
             Ok(Some(Saved::Own(report))) => Some((id_of(key), report)),
             Ok(Some(Saved::OfPack(id))) => {
-                let report = of_pack(&admin.engine().session(key.0, None)?, &id)?;
+                let report = of_pack(&base.engine().session(key.0, None)?, &id)?;
                 report.map(|report| (id, report))
             }
             _ => None,
@@ -61,8 +61,8 @@ pub(super) struct Addressee {
 pub(crate) struct Directory(Vec<User>);
 
 impl Directory {
-    pub fn read(admin: &AdminService, tenant: TenantId) -> Result<Self, Error> {
-        let users = admin.services().catalog.view().scan::<Users>(&tenant)?;
+    pub fn read(base: &Base, tenant: TenantId) -> Result<Self, Error> {
+        let users = base.services().catalog.view().scan::<Users>(&tenant)?;
         Ok(Self(users.into_iter().map(|(_, user)| user).collect()))
     }
 

@@ -23,10 +23,9 @@ use sha2::{Digest as _, Sha256};
 use super::context::{Directory, MailedReport, zone};
 use super::message::Letter;
 use super::smtp::{Account, SEND_TIMEOUT};
-use super::{schedule, server};
+use super::{MailingHandler, schedule, server};
 use crate::access::not_found;
 use crate::answers::{Answers, Subject};
-use crate::service::AdminService;
 
 /// The protocol in the access log.
 const PROTOCOL: &str = "mail";
@@ -57,14 +56,17 @@ impl From<Error> for Stop {
 /// Takes one step of each of a tenant's mailings, and returns when the next is due. A step changes
 /// the tenant, so the job then runs again.
 #[boxed]
-pub(crate) async fn serve(admin: &AdminService, tenant: TenantId) -> Result<Option<i64>, Error> {
-    let mailings = admin.services().catalog.view().scan::<Mailings>(&tenant)?;
+pub(crate) async fn serve(
+    handler: &MailingHandler,
+    tenant: TenantId,
+) -> Result<Option<i64>, Error> {
+    let mailings = handler.base.services().catalog.view().scan::<Mailings>(&tenant)?;
     let mut times = Vec::new();
     for (key, _) in mailings {
         // It may have changed while the others were sent.
-        let mailing = admin.services().catalog.view().get::<Mailings>(&key)?;
+        let mailing = handler.base.services().catalog.view().get::<Mailings>(&key)?;
         let Some(mailing) = mailing else { continue };
-        match Box::pin(Courier { admin: admin.clone(), key, mailing }.step()).await {
+        match Box::pin(Courier { handler: handler.clone(), key, mailing }.step()).await {
             Ok(time) => times.extend(time),
             Err(e) => {
                 tracing::warn!(%tenant, code = ?e.code, "cannot serve a mailing; will retry");
@@ -77,7 +79,7 @@ pub(crate) async fn serve(admin: &AdminService, tenant: TenantId) -> Result<Opti
 
 /// Serves one mailing.
 struct Courier {
-    admin: AdminService,
+    handler: MailingHandler,
     key: BookmarkKey,
     mailing: Mailing,
 }
@@ -86,7 +88,7 @@ impl Courier {
     async fn step(self) -> Result<Option<i64>, Error> {
         let now = cluster_us();
         let Some(round) = self.mailing.round.as_ref().filter(|round| round.is_open()) else {
-            let due = schedule::next_at(&self.mailing, &zone(&self.admin, self.key.0)?)?;
+            let due = schedule::next_at(&self.mailing, &zone(&self.handler.base, self.key.0)?)?;
             if let Some(due) = due.filter(|due| *due <= now) {
                 self.propose(MailCommand::Start(self.key.clone(), due)).await?;
             }
@@ -116,7 +118,7 @@ impl Courier {
 
     /// A stopping node cancels its jobs but waits for this task, so that it leaves no claim open.
     async fn settle_detached(self, delivery: MailDelivery, attempts: u32) -> Result<(), Error> {
-        let busy = self.admin.services().in_progress.begin(Work::Request);
+        let busy = self.handler.base.services().in_progress.begin(Work::Request);
         let task = tokio::spawn(Box::pin(async move {
             let settled = self.settle(delivery, attempts).await;
             drop(busy);
@@ -146,9 +148,9 @@ impl Courier {
     }
 
     async fn send(&self, delivery: &mut MailDelivery) -> Result<(), Stop> {
-        let tenant = self.admin.services().catalog.view().get::<Tenants>(&self.key.0);
+        let tenant = self.handler.base.services().catalog.view().get::<Tenants>(&self.key.0);
         let tenant = tenant.map_err(Error::from)?.ok_or_else(|| not_found("the tenant"))?;
-        let account = server::account(&self.admin, &tenant)??;
+        let account = server::account(&self.handler.mail_server, &tenant)??;
         let message = Box::pin(self.write(&account, delivery)).await?;
         let connection = account.connect().await?;
         let claim = MailOutcome::Sending(cluster_us());
@@ -158,10 +160,10 @@ impl Courier {
     }
 
     async fn write(&self, account: &Account, delivery: &MailDelivery) -> Result<Message, Stop> {
-        let directory = Directory::read(&self.admin, self.key.0)?;
+        let directory = Directory::read(&self.handler.base, self.key.0)?;
         let owner = directory.owner(&self.key)?;
         let addressee = directory.addressee(&delivery.recipient, &account.server)?;
-        let report = MailedReport::of(&self.admin, &self.key)?;
+        let report = MailedReport::of(&self.handler.base, &self.key)?;
         if report.id.is_empty() {
             return Err(MailFault::ReportGone.into());
         }
@@ -181,7 +183,10 @@ impl Courier {
             owner: owner.email.clone(),
             is_personal: reader != owner.id,
             id: format!("{}.{}", delivery.round, hex::encode(&digest[..8])),
-            schedule: schedule::in_words(self.mailing.schedule, &zone(&self.admin, self.key.0)?),
+            schedule: schedule::in_words(
+                self.mailing.schedule,
+                &zone(&self.handler.base, self.key.0)?,
+            ),
             link: has_link.then(|| format!("{console}/reports/{}", report.id)),
             title: report.title,
         };
@@ -194,8 +199,8 @@ impl Courier {
             ErrorCode::PermissionDenied | ErrorCode::Unauthenticated => MailFault::NoAccess,
             _ => MailFault::CannotAnswer,
         };
-        let answers =
-            Answers::of_owner(&self.admin, self.key.0, reader, PROTOCOL).map_err(fault_of)?;
+        let answers = Answers::of_owner(&self.handler.reports, self.key.0, reader, PROTOCOL)
+            .map_err(fault_of)?;
         let subject = Subject::Report(report.id.clone());
         let selection = pb::ReportSelection::default();
         let export = Box::pin(answers.export(&subject, &selection)).await.map_err(fault_of)?;
@@ -210,7 +215,12 @@ impl Courier {
     }
 
     async fn propose(&self, command: MailCommand) -> Result<(), Error> {
-        self.admin.services().catalog.propose("node", Command::Mail(self.key.0, command)).await?;
+        self.handler
+            .base
+            .services()
+            .catalog
+            .propose("node", Command::Mail(self.key.0, command))
+            .await?;
         Ok(())
     }
 }

@@ -11,7 +11,21 @@ pub(crate) mod schedule;
 pub(crate) mod server;
 mod smtp;
 
-pub(crate) use calls::MailingCalls;
+use std::sync::Arc;
+
+use super::WatchHandler;
+use super::mail::server::MailServerHandler;
+use crate::answers::ReportHandler;
+use crate::base::Base;
+
 pub(crate) use context::{Directory, is_report};
 pub(super) use delivery::serve;
-pub(crate) use server::MailServerCalls;
+
+/// Handles the calls on mailings.
+#[derive(Clone)]
+pub struct MailingHandler {
+    pub(crate) base: Arc<Base>,
+    pub(crate) reports: Arc<ReportHandler>,
+    pub(crate) watches: Arc<WatchHandler>,
+    pub(crate) mail_server: Arc<MailServerHandler>,
+}

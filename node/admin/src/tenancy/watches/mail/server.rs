@@ -1,5 +1,7 @@
 //! Validates, stores and tests a tenant's mail server.
 
+use std::sync::Arc;
+
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, MailCommand, Resource, Tagged as _};
@@ -14,7 +16,8 @@ use tonic::Request;
 
 use super::message;
 use super::smtp::Account;
-use crate::service::AdminService;
+use crate::base::Base;
+use crate::node_info::NodeInfo;
 
 const MAX_OUTSIDE_RECIPIENTS: usize = 200;
 /// Maximum bytes of each setting.
@@ -124,11 +127,8 @@ pub(crate) fn is_same_account(a: &MailServer, b: &MailServer) -> bool {
 }
 
 /// Returns the server and its password, which is empty if there is none.
-pub(crate) fn stored(
-    admin: &AdminService,
-    tenant: TenantId,
-) -> Result<Option<(MailServer, String)>, Error> {
-    let services = admin.services();
+pub(crate) fn stored(base: &Base, tenant: TenantId) -> Result<Option<(MailServer, String)>, Error> {
+    let services = base.services();
     let key = MailServer::secret_key(tenant);
     let view = services.catalog.view();
     let Some(server) = view.get::<MailServers>(&tenant)? else { return Ok(None) };
@@ -140,27 +140,27 @@ pub(crate) fn stored(
 }
 
 fn account_of(
-    admin: &AdminService,
+    handler: &MailServerHandler,
     tenant: &Tenant,
     server: MailServer,
     password: String,
 ) -> Result<Account, Error> {
-    let reach = admin.facts().webhooks.of_tenant(&tenant.slug);
+    let reach = handler.facts.webhooks.of_tenant(&tenant.slug);
     Ok(Account { sender: parse_sender(&server.sender)?, server, password, reach })
 }
 
 /// Returns a tenant's account, or why nothing can be sent.
 pub(super) fn account(
-    admin: &AdminService,
+    handler: &MailServerHandler,
     tenant: &Tenant,
 ) -> Result<Result<Account, MailFault>, Error> {
-    let Some((server, password)) = stored(admin, tenant.id)? else {
+    let Some((server, password)) = stored(&handler.base, tenant.id)? else {
         return Ok(Err(MailFault::NotSetUp));
     };
-    if admin.services().catalog.view().site()?.pauses(&Integration::Mail(tenant.id)) {
+    if handler.base.services().catalog.view().site()?.pauses(&Integration::Mail(tenant.id)) {
         return Ok(Err(MailFault::Paused));
     }
-    account_of(admin, tenant, server, password).map(Ok)
+    account_of(handler, tenant, server, password).map(Ok)
 }
 
 pub(super) fn refusal(fault: MailFault) -> Error {
@@ -178,67 +178,71 @@ pub(super) fn refusal(fault: MailFault) -> Error {
 }
 
 /// Handles the calls on a tenant's mail server.
-pub(crate) struct MailServerCalls<'a>(pub &'a AdminService);
+#[derive(Clone)]
+pub(crate) struct MailServerHandler {
+    pub base: Arc<Base>,
+    pub facts: Arc<NodeInfo>,
+}
 
-impl MailServerCalls<'_> {
-    pub async fn get_mail_server(
+impl MailServerHandler {
+    pub(crate) async fn get_mail_server(
         &self,
         request: Request<pb::GetMailServerRequest>,
     ) -> Result<pb::MailServer, Error> {
-        let caller = self.0.caller(&request, &request.get_ref().tenant, Action::ManageMail)?;
-        Ok(describe(self.0.services().catalog.view().get::<MailServers>(&caller.tenant.id)?))
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageMail)?;
+        Ok(describe(self.base.services().catalog.view().get::<MailServers>(&caller.tenant.id)?))
     }
 
-    pub async fn set_mail_server(
+    pub(crate) async fn set_mail_server(
         &self,
         request: Request<pb::SetMailServerRequest>,
     ) -> Result<pb::MailServer, Error> {
-        let admin = self.0;
-        let caller = admin.caller(&request, &request.get_ref().tenant, Action::ManageMail)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageMail)?;
         let tenant = caller.tenant.id;
         let r = request.into_inner();
         let server = parse(&r.server.unwrap_or_default())?;
-        let kept = stored(admin, tenant)?.filter(|(old, _)| is_same_account(old, &server));
+        let kept = stored(&self.base, tenant)?.filter(|(old, _)| is_same_account(old, &server));
         let kept = kept.map(|(_, password)| password);
         let password = r.password.or_else(|| kept.clone()).unwrap_or_default();
         check_password(&server, &password)?;
         // An outside recipient can be removed although the server is down.
         if kept.as_ref() != Some(&password) {
-            let account = account_of(admin, &caller.tenant, server.clone(), password.clone())?;
+            let account = account_of(self, &caller.tenant, server.clone(), password.clone())?;
             account.connect().await.map_err(refusal)?.close().await;
         }
         let (_, id, field) = MailServer::secret_key(tenant);
-        let sealed = (!password.is_empty()).then(|| admin.seal(tenant, id, &field, 1, &password));
+        let sealed =
+            (!password.is_empty()).then(|| self.base.seal(tenant, id, &field, 1, &password));
         let set =
             Command::Mail(tenant, MailCommand::SetServer(server.clone(), sealed.transpose()?));
         let expected = Resource::MailServer(tenant).at(&r.etag);
-        admin.propose_if(&caller.principal, "", expected, set).await?;
+        self.base.propose_if(&caller.principal, "", expected, set).await?;
         Ok(describe(Some(server)))
     }
 
-    pub async fn test_mail_server(
+    pub(crate) async fn test_mail_server(
         &self,
         request: Request<pb::TestMailServerRequest>,
     ) -> Result<pb::TestMailServerResponse, Error> {
-        let caller = self.0.caller(&request, &request.get_ref().tenant, Action::ManageMail)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageMail)?;
         let given = request.into_inner().recipient;
         let recipient =
             parse_address(if given.is_empty() { &caller.principal.email } else { &given })?;
-        let account = account(self.0, &caller.tenant)?.map_err(refusal)?;
+        let account = account(self, &caller.tenant)?.map_err(refusal)?;
         let message = message::test(&account.sender, &recipient)?;
         account.connect().await.map_err(refusal)?.send(&message).await.map_err(refusal)?;
         Ok(pb::TestMailServerResponse { recipient: recipient.to_string() })
     }
 
-    pub async fn delete_mail_server(
+    pub(crate) async fn delete_mail_server(
         &self,
         request: Request<pb::DeleteMailServerRequest>,
     ) -> Result<pb::MailServer, Error> {
-        let caller = self.0.caller(&request, &request.get_ref().tenant, Action::ManageMail)?;
+        let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageMail)?;
         let tenant = caller.tenant.id;
-        let server = self.0.services().catalog.view().get::<MailServers>(&tenant)?;
+        let server = self.base.services().catalog.view().get::<MailServers>(&tenant)?;
         let delete = Command::Mail(tenant, MailCommand::DeleteServer);
-        self.0.propose(&caller.principal, "", delete).await?;
+        self.base.propose(&caller.principal, "", delete).await?;
         Ok(describe(server))
     }
 }

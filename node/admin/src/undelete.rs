@@ -1,5 +1,7 @@
 //! Lists deleted tables and brings them back, with the child tables that were deleted with them.
 
+use std::sync::Arc;
+
 use lakewright_actors::maintenance::erase_deleted::KEPT_US;
 use lakewright_actors::packs::alter;
 use lakewright_actors::packs::infer::stored::Files;
@@ -15,12 +17,13 @@ use lakewright_server::auth::Action;
 use lakewright_storage::pack::{Entity, EntityChange};
 use tonic::Request;
 
-use super::conflict;
-use super::family::Removal;
-use super::tables::record_of;
 use crate::access::Caller;
+use crate::base::Base;
+use crate::data::alter::family::Removal;
+use crate::data::alter::tables::record_of;
+use crate::data::alter::{AlterHandler, conflict};
+use crate::migrate::MigrationHandler;
 use crate::pages::{newest_first, page};
-use crate::service::AdminService;
 
 /// Describes a deleted table. Its children are among `others`.
 fn message(deleted: &DeletedTable, others: &[DeletedTable]) -> pb::DeletedTable {
@@ -49,18 +52,22 @@ fn is_table_of(table: &Table, entity: &Entity) -> bool {
         && table.streams.iter().any(|stream| entity.streams().contains(stream))
 }
 
-/// Returns the note that says how a deletion is undone.
-pub(crate) fn undelete_note(table: &Table) -> String {
-    format!("For a day, you can undelete {}.", table.name)
+/// Handles the calls on deleted tables.
+#[derive(Clone)]
+pub(crate) struct UndeleteHandler {
+    pub base: Arc<Base>,
+    pub alter: Arc<AlterHandler>,
+    pub migration: Arc<MigrationHandler>,
 }
 
-impl AdminService {
+impl UndeleteHandler {
     pub(crate) async fn list_deleted_tables(
         &self,
         request: Request<pb::ListDeletedTablesRequest>,
     ) -> Result<pb::ListDeletedTablesResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
-        let all = self.services().catalog.view().deleted_tables(caller.tenant.id)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let all = self.base.services().catalog.view().deleted_tables(caller.tenant.id)?;
         let heads = all.iter().filter(|deleted| deleted.deleted_with.is_none());
         let r = request.get_ref();
         let (tables, next_page_token) = page(
@@ -76,16 +83,17 @@ impl AdminService {
         &self,
         request: Request<pb::UndeleteTableRequest>,
     ) -> Result<pb::UndeleteTableResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         let deleted = self.deleted_table(&caller, &request.get_ref().table)?;
         let mut notes = Vec::new();
         if let Some(own) = &deleted.sql {
-            self.services().catalog.view().check_undelete(&deleted)?;
+            self.base.services().catalog.view().check_undelete(&deleted)?;
             // Its inserted rows are traced to a Silver table, which was deleted with it.
             let seeds = Views::default().with_deleted(&deleted.table.name, own)?.seeds();
             for seed in seeds {
                 let seed = format!("silver.{seed}");
-                if self.table(caller.tenant.id, &seed).is_err() {
+                if self.base.table(caller.tenant.id, &seed).is_err() {
                     Box::pin(self.undelete(&caller, &self.deleted_table(&caller, &seed)?)).await?;
                     notes.push(format!("Its seed {seed} is also back."));
                 }
@@ -103,7 +111,7 @@ impl AdminService {
             Box::pin(self.undelete(&caller, ancestor)).await?;
             notes.push(format!("It belongs to {}, which is also back.", ancestor.qualified()));
         }
-        let children = self.services().catalog.view().deleted_children(&deleted)?;
+        let children = self.base.services().catalog.view().deleted_children(&deleted)?;
         notes.extend(Box::pin(self.undelete(&caller, &deleted)).await?);
         Ok(pb::UndeleteTableResponse { table: Some(message(&deleted, &children)), notes })
     }
@@ -111,7 +119,7 @@ impl AdminService {
     /// Finds a deleted table by ID, or the last one with a name. A child table stands for the
     /// ancestor with which it was deleted.
     fn deleted_table(&self, caller: &Caller, wanted: &str) -> Result<DeletedTable, Error> {
-        let all = self.services().catalog.view().deleted_tables(caller.tenant.id)?;
+        let all = self.base.services().catalog.view().deleted_tables(caller.tenant.id)?;
         let named = all.iter().find(|deleted| {
             deleted.table.id.to_string() == wanted
                 || deleted.qualified() == wanted
@@ -128,7 +136,7 @@ impl AdminService {
         }
         let pack = alter::parse(&self.files_of(&child.table.pack.clone().unwrap_or_default())?)?;
         let Some(list) = entity_of(&pack, &child.table)?.list() else { return Ok(None) };
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let tenant = child.table.tenant_id;
         if view.tables(tenant)?.iter().any(|table| is_table_of(table, &list.parent)) {
             return Ok(None);
@@ -141,14 +149,14 @@ impl AdminService {
     }
 
     fn files_of(&self, hash: &String) -> Result<Files, Error> {
-        let stored = self.services().catalog.view().get::<Packs>(hash)?;
+        let stored = self.base.services().catalog.view().get::<Packs>(hash)?;
         let pack = stored.ok_or_else(|| Rejection::DefinitionDeleted.error(&[hash]))?;
         Ok(pack.files.into_iter().map(|file| (file.path, file.content)).collect())
     }
 
     /// Returns a deleted table with the child tables that were deleted with it.
     fn deleted_family(&self, head: &DeletedTable) -> Result<Vec<DeletedTable>, Error> {
-        let mut family = self.services().catalog.view().deleted_children(head)?;
+        let mut family = self.base.services().catalog.view().deleted_children(head)?;
         family.push(head.clone());
         Ok(family)
     }
@@ -156,9 +164,9 @@ impl AdminService {
     /// Fails if one of these tables cannot return, for example because its name is taken.
     fn require_returnable(&self, family: &[DeletedTable]) -> Result<(), Error> {
         for member in family {
-            self.services().catalog.view().check_undelete(member)?;
+            self.base.services().catalog.view().check_undelete(member)?;
             let Table { tenant_id, name, layer, .. } = &member.table;
-            let views = self.views(*tenant_id)?;
+            let views = self.base.views(*tenant_id)?;
             if views.all.get(name).is_some_and(|view| *layer == Layer::Gold || !view.is_table()) {
                 let why =
                     format!("view {name} has taken the table's name; drop or rename it first");
@@ -174,7 +182,7 @@ impl AdminService {
         caller: &Caller,
         deleted: &DeletedTable,
     ) -> Result<Vec<String>, Error> {
-        let catalog = &self.services().catalog;
+        let catalog = &self.base.services().catalog;
         let tenant = caller.tenant.id;
         let table = &deleted.table;
         let mut family = self.deleted_family(deleted)?;
@@ -184,9 +192,9 @@ impl AdminService {
         for member in &family {
             let name = &member.table.name;
             let summary = format!("undelete table {name}");
-            locks.push(self.lock_table(caller, name, OperationKind::Alter, summary).await?);
+            locks.push(self.alter.lock_table(caller, name, OperationKind::Alter, summary).await?);
         }
-        let views = self.views(tenant)?;
+        let views = self.base.views(tenant)?;
         self.require_returnable(&family)?;
         let (record, pin) = match &deleted.sql {
             Some(own) => Some(self.plan_sql_return(&views, table, own).await?),
@@ -203,7 +211,7 @@ impl AdminService {
         let change = TableChange::Undelete(pin);
         let command = Command::AlterTable(AlterTable { tenant, table: table.id, name, change });
         let by = Requester::from(caller.principal.email.as_str());
-        Box::pin(self.swap_pack(&by, table, record, command)).await?;
+        Box::pin(self.alter.swap_pack(&by, table, record, command)).await?;
         if deleted.rules != Default::default() {
             notes.push("Its grants, row policies and masks apply again.".to_owned());
         }
@@ -216,7 +224,7 @@ impl AdminService {
             lock.finish().await?;
         }
         for member in &family {
-            Box::pin(self.migrate_undeleted(member)).await?;
+            Box::pin(self.migration.migrate_undeleted(member)).await?;
         }
         Ok(notes)
     }
@@ -228,7 +236,7 @@ impl AdminService {
         table: &Table,
         own: &SqlTable,
     ) -> Result<(Pack, PackReturn), Error> {
-        let session = self.view_session(table.tenant_id)?;
+        let session = self.base.view_session(table.tenant_id)?;
         let change = session.check_views(views, views.with_deleted(&table.name, own)?).await?;
         // The command gives the table a record if the others have one.
         let stored = if views.records.is_some() { change.views.outlined() } else { change.views };
@@ -245,7 +253,7 @@ impl AdminService {
         head: &Table,
         family: &[DeletedTable],
     ) -> Result<(Pack, PackReturn), Error> {
-        let catalog = &self.services().catalog;
+        let catalog = &self.base.services().catalog;
         let tenant = head.tenant_id;
         let files = self.files_of(&head.pack.clone().unwrap_or_default())?;
         let last = alter::parse(&files)?;
@@ -253,7 +261,7 @@ impl AdminService {
         let pinned = old.as_ref().map(|hash| self.files_of(hash)).transpose()?;
         let files = Removal::of(&last, &files, &head.name)?.reverse(pinned)?;
         let new = alter::parse(&files)?;
-        let (mut tables, _) = plan_for(self.services(), tenant, &new)?;
+        let (mut tables, _) = plan_for(self.base.services(), tenant, &new)?;
         for DeletedTable { table, .. } in family {
             let before = entity_of(&last, table)?;
             let after = entity_of(&new, table)?;

@@ -8,18 +8,18 @@ use lakewright_server::auth::Action;
 use serde_json::Value;
 use tonic::Request;
 
-use crate::answers::{Answers, Compared};
-use crate::service::AdminService;
+use crate::answers::{Answers, Compared, ReportHandler};
 
 const DEFAULT_CONTRIBUTORS: u32 = 10;
 const MAX_CONTRIBUTORS: u32 = 1_000;
 
-impl AdminService {
+impl ReportHandler {
     pub(crate) async fn compare_metric(
         &self,
         request: Request<pb::CompareMetricRequest>,
     ) -> Result<pb::MetricComparison, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::CompareMetrics)?;
+        let caller =
+            self.base.caller(&request, &request.get_ref().tenant, Action::CompareMetrics)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         if r.limit > MAX_CONTRIBUTORS {
             return Err(invalid(format!("the limit is at most {MAX_CONTRIBUTORS}")));
@@ -31,10 +31,10 @@ impl AdminService {
             comparison: Some(Comparison { from: r.from_period, to: r.to_period }),
             ..Question::of([r.metric])
         };
-        let answers = Answers::unlogged(self, &caller, self.session_of(&caller, None)?)?;
+        let answers = Answers::unlogged(self, &caller, self.base.session_of(&caller, None)?)?;
         let work = Box::pin(async move { answers.compare(&ask, limit).await });
         let Compared { comparison, closing_notices } =
-            self.services().work.clone().of_tenant(tenant, work).await?;
+            self.base.services().work.clone().of_tenant(tenant, work).await?;
         let [from_condition, to_condition] = comparison.periods;
         let [before, after] = comparison.values.map(Option::unwrap_or_default);
         Ok(pb::MetricComparison {

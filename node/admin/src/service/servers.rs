@@ -1,10 +1,13 @@
 //! The gRPC servers of the admin service, which the listener and the console share.
 
+use std::sync::Arc;
+
 use lakewright_api::admin::admin_server::AdminServer;
 use lakewright_api::admin::login_server::LoginServer;
 use lakewright_proto::grpc::BoxedServer;
 
-use crate::service::AdminService;
+use super::AdminService;
+use crate::identity::IdentityHandler;
 
 /// Limits the requests that need no token.
 const MAX_LOGIN_BYTES: usize = 32 << 10;
@@ -22,7 +25,10 @@ impl AdminService {
 
     /// Returns the server that exchanges credentials for tokens.
     #[inline(never)]
-    pub fn login_server(&self) -> BoxedServer<LoginServer<Self>> {
-        BoxedServer::new(LoginServer::new(self.clone()).max_decoding_message_size(MAX_LOGIN_BYTES))
+    pub fn login_server(&self) -> BoxedServer<LoginServer<IdentityHandler>> {
+        BoxedServer::new(
+            LoginServer::from_arc(Arc::clone(&self.identity))
+                .max_decoding_message_size(MAX_LOGIN_BYTES),
+        )
     }
 }

@@ -8,15 +8,15 @@ use lakewright_catalog::records::{Alert, ConnectorStatus};
 use lakewright_proto::{ConnectorId, Error, Layer, TenantId};
 use lakewright_query::marts::last_build;
 
-use crate::service::AdminService;
+use super::AlertHandler;
 
 /// The failures that are raised once and then retried, and so stay open until they are resolved.
 pub(super) const LASTING: [&str; 5] =
     ["delivery_held", "mart_failed", "publish_stalled", "rebuild_failed", "schedule_failed"];
 
-impl AdminService {
+impl AlertHandler {
     pub(super) fn is_resolved(&self, tenant: TenantId, alert: &Alert) -> Result<bool, Error> {
-        let (catalog, subject) = (&self.services().catalog, alert.subject.as_str());
+        let (catalog, subject) = (&self.base.services().catalog, alert.subject.as_str());
         if let Some(key) = alert.connector.map(|id| (tenant, id)) {
             let view = catalog.view();
             if view
@@ -38,12 +38,12 @@ impl AdminService {
             "stream_unknown" => match subject.split_once('/') {
                 // A subject with the connector's ID is that of a tap's undeclared stream.
                 Some((connector, stream)) if connector.parse::<ConnectorId>().is_err() => {
-                    mapped_streams(self.services(), tenant)?.contains(stream)
+                    mapped_streams(self.base.services(), tenant)?.contains(stream)
                 }
                 _ => false,
             },
             "mart_failed" => self.is_built_or_gone(tenant, alert)?,
-            "rates_outdated" => self.following_rates(tenant)?.is_empty(),
+            "rates_outdated" => self.rates.following_rates(tenant)?.is_empty(),
             "rebuild_failed" => {
                 let table = catalog.view().table_by_name(tenant, Layer::Silver, subject)?;
                 table.is_none_or(|table| table.pending_rebuild.is_none())
@@ -60,15 +60,15 @@ impl AdminService {
 
     fn is_built_or_gone(&self, tenant: TenantId, alert: &Alert) -> Result<bool, Error> {
         let name = alert.subject.as_str();
-        let packs = self.engine().packs(tenant)?;
+        let packs = self.base.engine().packs(tenant)?;
         let is_index =
             packs.iter().flat_map(|p| p.pack.search()).any(|i| name.starts_with(&i.name));
-        let layer = match self.mart(tenant, name) {
+        let layer = match self.marts.mart(tenant, name) {
             Ok(mart) => mart.layer,
             Err(_) if is_index => Layer::Platinum,
             Err(_) => return Ok(true),
         };
-        let view = self.services().catalog.view();
+        let view = self.base.services().catalog.view();
         let Some(table) = view.table_by_name(tenant, layer, name)? else { return Ok(false) };
         Ok(last_build(&view, table.id)?.is_some_and(|build| build.built_at > alert.at))
     }
