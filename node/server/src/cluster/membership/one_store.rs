@@ -186,7 +186,7 @@ impl OwnStore {
     }
 
     /// Returns whether the store is readable and has not been restored since `incarnation`.
-    pub(crate) async fn is_at(&self, incarnation: u32) -> bool {
+    pub async fn is_at(&self, incarnation: u32) -> bool {
         let found = ClusterMarker::find(&self.settings).await;
         matches!(found, Ok(Some(marker)) if marker.incarnation == u64::from(incarnation))
     }
