@@ -13,21 +13,26 @@ mod archive;
 pub(super) mod audit;
 mod bookmarks;
 mod changes;
+mod claims;
 mod clock;
+mod clock_trust;
 mod closings;
 mod configuration;
 mod control;
 mod damage;
 mod days;
 mod deleted;
+mod deleted_records;
 mod deletions;
 mod deliveries;
+mod deltas;
 mod dismissals;
 mod erasures;
 mod fleet;
 mod fold;
 mod gold;
 mod grants;
+mod holds;
 mod identity;
 mod index;
 mod ingest;
@@ -36,15 +41,20 @@ mod keys;
 mod lifecycle;
 pub(super) mod limits;
 pub(super) mod lineage;
+mod live_connectors;
 mod loading;
 mod lookups;
 mod mail;
+mod mart_state;
 mod migrations;
 mod nodes;
+mod open_operations;
 mod operations;
+mod packs;
 mod publish;
 pub(super) mod quiet;
 mod quotas;
+mod rebuild_requests;
 mod rebuilds;
 pub(super) mod release;
 mod rename;
@@ -58,17 +68,25 @@ mod runs;
 mod schedules;
 mod search;
 mod sequences;
+mod shard_epochs;
 mod silver;
 mod site;
+mod sql_records;
 mod sql_tables;
+mod stages;
 mod streams;
 mod subject;
 mod suspects;
+mod table_definitions;
 mod table_events;
+mod table_names;
 mod tables;
+mod tokens;
 mod undelete;
+mod unique_ids;
 mod usage;
 mod users;
+mod view_builds;
 mod views;
 mod webhooks;
 
@@ -77,9 +95,10 @@ use lakewright_proto::ErrorCode;
 use lakewright_storage::error::Result;
 
 use super::command::{Command, CommandResult, Envelope, Reply};
-use super::state::store::{APPLIED_KEY, CatalogStore, Change, MEMBERSHIP_KEY};
+use super::state::store::{CatalogStore, MEMBERSHIP_KEY};
 use super::state::transaction::{ApplyError, Tx, refuse};
 use super::state::view::Read;
+use crate::state::pairs::{APPLIED_KEY, Change};
 
 /// Encodes a command for the log.
 pub fn encode_command(envelope: &Envelope) -> Result<Vec<u8>> {
@@ -202,7 +221,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
             control::set_postgres_compatibility(tx, *id, *is_on)
         }
         Command::SetCompatibility(id, release) => control::set_compatibility(tx, *id, *release),
-        Command::CreateToken { token, hash } => control::create_token(tx, token, hash),
+        Command::CreateToken { token, hash } => tokens::create_token(tx, token, hash),
         Command::RevokeToken { tenant, token } => {
             identity::revoke_with_sessions(tx, (*tenant, *token))
         }
@@ -223,10 +242,10 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::ResetStream { tenant, connector, stream } => {
             runs::reset_stream(tx, *tenant, *connector, stream)
         }
-        Command::PutPack(p) => tables::put_pack(tx, p),
-        Command::PinPack { tenant, hash, tables } => tables::pin_pack(tx, *tenant, hash, tables),
+        Command::PutPack(p) => packs::put_pack(tx, p),
+        Command::PinPack { tenant, hash, tables } => packs::pin_pack(tx, *tenant, hash, tables),
         Command::ReplacePack(tenant, old, new, tables) => {
-            tables::replace_pack(tx, *tenant, old, new, tables)
+            packs::replace_pack(tx, *tenant, old, new, tables)
         }
         Command::Grants(tenant, c) => grants::apply(tx, *tenant, c),
         Command::Clock(c) => clock::apply(tx, c),
@@ -251,7 +270,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::FinishRun { tenant, run, status, error, breaks, read_by } => {
             if let Some((shard, node)) = read_by {
                 let assigned = tx.get::<super::keyspace::Shards>(shard)?.and_then(|s| s.assigned);
-                nodes::may_claim(assigned, *node, || format!("shard {shard}"))?;
+                claims::may_claim(assigned, *node, || format!("shard {shard}"))?;
             }
             runs::finish(tx, *tenant, *run, *status, error.clone())?;
             // A load's failure belongs to its files, so it must not block the next load.
@@ -297,7 +316,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::NoteLineage(tenant, fact) => lineage::note(tx, *tenant, fact.clone()),
         Command::CommitLookups(c) => lookups::commit(tx, c),
         Command::RequestRebuild { tenant, table, reason } => {
-            rebuilds::request(tx, *tenant, *table, reason)
+            rebuild_requests::request(tx, *tenant, *table, reason)
         }
         Command::CommitRebuild(c) => rebuilds::commit(tx, c),
         Command::Rebuild(c) => rebuilds::staged(tx, c),
