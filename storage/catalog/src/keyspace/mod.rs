@@ -20,7 +20,10 @@ macro_rules! spaces {
         $($(#[$doc])+
         pub struct $name;
         impl super::KeySpace for $name {
-            const PREFIX: u8 = $prefix;
+            const PREFIX: u8 = {
+                assert!($prefix < 0xf0, "the store uses these prefixes for pieces and pages");
+                $prefix
+            };
             const NAME: &'static str = $label;
             type Key = $key;
             type Value = $value;

@@ -91,7 +91,7 @@ spaces! {
     }
 
     /// The e-mail schedules of saved reports.
-    Mailings = 0xf1 "mailings": BookmarkKey => Mailing {
+    Mailings = 0xe0 "mailings": BookmarkKey => Mailing {
         since: Version2, wakes: Tenant, owner: tenant(Erased),
         times: Some(|t, _, v| {
             t.past([&mut v.served_until]);
@@ -102,13 +102,13 @@ spaces! {
     }
 
     /// The recent requests to send a report by e-mail at once.
-    MailRequests = 0xf3 "mail_requests": TenantId => Vec<MailRequest> {
+    MailRequests = 0xe2 "mail_requests": TenantId => Vec<MailRequest> {
         since: Version2, wakes: Nobody, owner: tenant(Erased),
         times: Some(|t, _, v| t.past(v.iter_mut().map(|request| &mut request.at))),
     }
 
     /// SMTP servers.
-    MailServers = 0xf2 "mail_servers": TenantId => MailServer {
+    MailServers = 0xe1 "mail_servers": TenantId => MailServer {
         since: Version2, wakes: Tenant, owner: tenant(Erased), times: None,
     }
 
