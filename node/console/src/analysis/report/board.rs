@@ -116,7 +116,7 @@ struct Painter<'a> {
 impl Painter<'_> {
     fn card(&self, done: &Done) -> Card {
         let (block, is_figure) = (&done.task.block, done.task.block.show == Show::Figure);
-        let is_wide = matches!(block.show, Show::List | Show::Grid);
+        let is_wide = matches!(block.show, Show::List | Show::Grid | Show::Budget);
         let is_wide = block.width.map_or(is_wide, |width| width == Width::Full);
         let mut card = Card {
             title: block.title.clone(),
