@@ -95,10 +95,10 @@ use lakewright_proto::ErrorCode;
 use lakewright_storage::error::Result;
 
 use super::command::{Command, CommandResult, Envelope, Reply};
-use super::state::store::{CatalogStore, MEMBERSHIP_KEY};
+use super::state::store::CatalogStore;
 use super::state::transaction::{ApplyError, Tx, refuse};
 use super::state::view::Read;
-use crate::state::pairs::{APPLIED_KEY, Change};
+use crate::state::pairs::{APPLIED_KEY, Change, MEMBERSHIP_KEY};
 
 /// Encodes a command for the log.
 pub fn encode_command(envelope: &Envelope) -> Result<Vec<u8>> {
