@@ -8,7 +8,7 @@ use arrow_array::cast::AsArray;
 use arrow_array::types::Int64Type;
 use lakewright_actors::packs::tables;
 use lakewright_actors::runs::{bronze_table, system_tables};
-use lakewright_actors::services::{SecretOpener, Services};
+use lakewright_actors::services::Services;
 use lakewright_catalog::command::*;
 use lakewright_catalog::keyspace::{Runs, Shards};
 use lakewright_catalog::records::*;
@@ -27,6 +27,7 @@ use lakewright_storage::paths::{Day, Key, Month};
 use lakewright_storage::table::{DataFile, OutcomeCounts, SilverDelta, schemas};
 use object_store::memory::InMemory;
 
+use super::node::NoSecrets;
 use crate::testing::node::init;
 
 const NOTES: &str = "\
@@ -40,25 +41,6 @@ entities:
       - {name: id, type: uuid, from: $id}
       - {name: number, type: string, from: $.id}
 ";
-
-pub struct NoSecrets;
-
-impl SecretOpener for NoSecrets {
-    fn open(
-        &self,
-        _: TenantId,
-        _: ConnectorId,
-        _: &str,
-        _: &SealedSecret,
-    ) -> Result<String, Error> {
-        Err(Error::new(ErrorCode::NotFound, "there are no secrets"))
-    }
-
-    fn open_webhook(&self, _: TenantId, _: &str, sealed: &SealedSecret) -> Result<String, Error> {
-        String::from_utf8(sealed.sealed.clone())
-            .map_err(|_| Error::new(ErrorCode::DataLoss, "invalid UTF-8"))
-    }
-}
 
 pub struct Lake {
     pub services: Arc<Services>,

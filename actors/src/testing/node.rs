@@ -14,7 +14,7 @@ use lakewright_actors::packs::tables;
 use lakewright_actors::reprocess::verify::{Progress, Report, verify_from_bronze};
 use lakewright_actors::runs::{self, system_tables};
 use lakewright_actors::runtime::restart::RestartPolicy;
-use lakewright_actors::services::{IngestOptions, Services};
+use lakewright_actors::services::{IngestOptions, SecretOpener, Services};
 use lakewright_actors::supervision::root::RootHandle;
 use lakewright_catalog::codec::decode_value;
 use lakewright_catalog::command::*;
@@ -32,8 +32,6 @@ use lakewright_storage::paths;
 use object_store::memory::InMemory;
 use serde_json::{Value, json};
 use tokio::sync::watch;
-
-use crate::testing::lake::NoSecrets;
 
 /// The timeout for all waits.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -429,5 +427,24 @@ pub fn a_node(id: u64) -> NodeRecord {
         since: 0,
         joined_at: 0,
         was_draining: false,
+    }
+}
+
+pub struct NoSecrets;
+
+impl SecretOpener for NoSecrets {
+    fn open(
+        &self,
+        _: TenantId,
+        _: ConnectorId,
+        _: &str,
+        _: &SealedSecret,
+    ) -> Result<String, Error> {
+        Err(Error::new(ErrorCode::NotFound, "there are no secrets"))
+    }
+
+    fn open_webhook(&self, _: TenantId, _: &str, sealed: &SealedSecret) -> Result<String, Error> {
+        String::from_utf8(sealed.sealed.clone())
+            .map_err(|_| Error::new(ErrorCode::DataLoss, "invalid UTF-8"))
     }
 }

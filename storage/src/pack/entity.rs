@@ -7,8 +7,8 @@ use arrow_schema::{Field, Schema, SchemaRef};
 use lakewright_proto::sql_type::SqlType;
 use regex::bytes::Regex;
 
+use super::decisions::{Decisions, TypeOrigin};
 use super::format::Format;
-use super::origin::{Decisions, TypeOrigin};
 use super::path::Path;
 pub use super::types::FieldType;
 use crate::table::schemas::{
@@ -292,10 +292,10 @@ pub struct Entity {
     pub(super) name: String,
     pub(super) table: String,
     pub(super) streams: Vec<String>,
-    pub(super) list: Option<super::List>,
+    pub(super) list: Option<List>,
     pub(super) key: Path,
     pub(super) key_and: Vec<Path>,
-    pub(super) key_details: super::key::KeyDetails,
+    pub(super) key_details: super::key_details::KeyDetails,
     pub(super) decisions: Decisions,
     pub(super) is_version_optional: bool,
     pub(super) is_per_record: bool,
@@ -506,4 +506,13 @@ impl Entity {
             (d, field)
         })
     }
+}
+
+/// The list whose elements are an entity's rows.
+#[derive(Clone, Debug)]
+pub struct List {
+    /// The entity whose rows have the list.
+    pub parent: Arc<Entity>,
+    /// The path of the elements. It extends that of the parent's.
+    pub each: Path,
 }

@@ -5,55 +5,13 @@
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
-use serde_yaml_ng::Value;
-
-use super::entity::{Entity, FieldSource, KeyScope, RuleCheck, Transform};
-use super::load::Validator;
-use super::load::raw::RawEntity;
+use super::entity::{Entity, FieldSource, KeyScope, List, RuleCheck, Transform};
 use super::path::{Path, Segment};
 
-/// The settings that a child takes from its parent.
-const INHERITED: [&str; 7] =
-    ["streams", "key", "version", "partition", "operation", "only", "missing"];
 /// The greatest depth of lists within lists.
 pub const MAX_LIST_DEPTH: usize = 8;
 /// The member of an element's document that holds the source key of its record.
 pub const PARENT_KEY: &str = "$parent_key";
-
-/// How inference treats objects and lists.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Nested {
-    /// Each is one `jsonb` column.
-    #[default]
-    Json,
-    /// The fields of objects also become columns.
-    Columns,
-    /// Lists also become child tables.
-    Tables,
-}
-
-impl Nested {
-    /// Returns the name in packs and options.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Json => "json",
-            Self::Columns => "columns",
-            Self::Tables => "tables",
-        }
-    }
-
-    /// Parses an option, which is `None` if it is empty.
-    pub fn parse(name: &str) -> Result<Option<Self>, lakewright_proto::Error> {
-        match [Self::Json, Self::Columns, Self::Tables].into_iter().find(|n| n.as_str() == name) {
-            None if !name.is_empty() => {
-                Err(lakewright_proto::invalid("--nested must be json, columns or tables"))
-            }
-            found => Ok(found),
-        }
-    }
-}
 
 /// A column that relates an element to its record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,15 +20,6 @@ pub enum Link {
     Position(usize),
     /// The source key of the record.
     ParentKey,
-}
-
-/// The list whose elements are an entity's rows.
-#[derive(Clone, Debug)]
-pub struct List {
-    /// The entity whose rows have the list.
-    pub parent: Arc<Entity>,
-    /// The path of the elements. It extends that of the parent's.
-    pub each: Path,
 }
 
 impl Path {
@@ -164,81 +113,6 @@ impl Entity {
     /// Adds source fields that do not belong in `_extra`.
     pub fn add_known(&mut self, paths: impl IntoIterator<Item = Path>) {
         self.known.extend(paths);
-    }
-}
-
-impl Validator<'_> {
-    /// Returns an entity's definition with the settings that it takes from its parent, which is
-    /// among the `earlier` definitions.
-    pub(super) fn inherit(&mut self, own: &Value, earlier: &[Value]) -> Option<Value> {
-        let name = match (own.get("parent"), own.get("each")) {
-            (None, None) => return Some(own.clone()),
-            (Some(name), Some(_)) => name,
-            _ => {
-                self.error("name:", "`parent` and `each` must be set together");
-                return None;
-            }
-        };
-        let Some(parent) = earlier.iter().find(|other| other["name"] == *name) else {
-            let name = name.as_str().unwrap_or_default();
-            self.error("parent:", format!("the parent {name:?} must be an earlier entity"));
-            return None;
-        };
-        let mut whole = own.clone();
-        for setting in INHERITED.into_iter().chain(["versions"]) {
-            if own.get(setting).is_some() {
-                let why = format!("an entity with a `parent` cannot set `{setting}`");
-                self.error(&format!("{setting}:"), why);
-                return None;
-            }
-        }
-        for setting in INHERITED {
-            if let Some(value) = parent.get(setting) {
-                whole[setting] = value.clone();
-            }
-        }
-        Some(whole)
-    }
-
-    /// Validates a child's `each`, and makes its list known to the parent.
-    pub(super) fn list(&mut self, raw: &RawEntity, earlier: &mut [Entity]) -> Option<List> {
-        // An invalid parent has been reported.
-        let parent = earlier.iter_mut().find(|other| Some(&other.name) == raw.parent.as_ref())?;
-        let text = raw.each.as_deref()?;
-        let each = Path::parse(text).map_err(|e| self.error("each:", e)).ok()?;
-        let outer = parent.list.as_ref().map_or(&[][..], |list| &list.each.0);
-        let is_field = |step: &Segment| matches!(step, Segment::Field(_));
-        let steps = each.0.strip_prefix(outer).and_then(|own| own.strip_suffix(&[Segment::Each]));
-        if !(each.1.is_empty() && steps.is_some_and(|steps| steps.iter().all(is_field))) {
-            let outer = Path(outer.to_vec(), Vec::new());
-            let why = format!("`each` must name one list in the parent, as in {outer}.items[*]");
-            self.error("each:", why);
-            return None;
-        }
-        if each.levels().len() > MAX_LIST_DEPTH {
-            self.error("each:", format!("lists can be nested at most {MAX_LIST_DEPTH} deep"));
-            return None;
-        }
-        parent.known.push(Path(each.0[..each.0.len() - 1].to_vec(), Vec::new()));
-        Some(List { parent: Arc::new(parent.clone()), each })
-    }
-
-    /// Returns a path as the pipeline reads it for the current entity.
-    pub(super) fn as_read(&self, path: &Path) -> Path {
-        self.each.as_ref().map_or_else(|| path.clone(), |each| path.within(each))
-    }
-
-    /// Parses `$parent_key`, `$position` or `$position(PATH)`, if the current entity is a child.
-    pub(super) fn link(&self, from: &str) -> Option<Link> {
-        let levels = self.each.as_ref()?.levels();
-        match from {
-            PARENT_KEY => Some(Link::ParentKey),
-            "$position" => Some(Link::Position(levels.len() - 1)),
-            _ => {
-                let path = Path::parse(from.strip_prefix("$position(")?.strip_suffix(')')?).ok()?;
-                levels.iter().position(|level| *level == path).map(Link::Position)
-            }
-        }
     }
 }
 

@@ -8,8 +8,8 @@ use serde::Deserialize;
 use sqlparser::dialect::GenericDialect;
 use sqlparser::parser::Parser;
 
-use super::load::PackFault;
-use super::platinum::Clustering;
+use super::fault::PackFault;
+use super::search_index::Clustering;
 
 /// The file that lists marts.
 pub const MARTS: &str = "marts.yaml";

@@ -4,13 +4,16 @@
 mod adaptation;
 mod calendar;
 mod change;
+mod decisions;
 mod definition;
 pub mod draft;
 pub mod edit;
 mod entity;
+mod fault;
 mod fields;
 pub(crate) mod format;
 mod key;
+mod key_details;
 mod lists;
 pub(crate) mod load;
 mod lookups;
@@ -22,6 +25,7 @@ mod platinum;
 pub mod positions;
 mod rates;
 mod rules;
+mod search_index;
 mod setting_types;
 mod settings;
 mod types;
@@ -29,23 +33,23 @@ mod types;
 pub use adaptation::{ADAPTATION, Adaptation};
 pub use calendar::{CALENDAR, ChosenCalendar};
 pub use change::EntityChange;
+pub use decisions::{KeyOrigin, Nested, TypeOrigin};
 pub use definition::definition;
 pub use entity::{
     Choice, Comparison, CurrencyRates, Entity, FLOAT_RULE_SCALE, FieldDef, FieldSource, FieldType,
-    FirstOf, KeyScope, Lookup, LookupStep, OF_RECORD, OnError, Only, Operation, Rule, RuleCheck,
-    RuleKind, Times, Transform, VersionType,
+    FirstOf, KeyScope, List, Lookup, LookupStep, OF_RECORD, OnError, Only, Operation, Rule,
+    RuleCheck, RuleKind, Times, Transform, VersionType,
 };
+pub use fault::{PackFault, PackFaults};
 pub use format::{ARRAY_FORMAT, FORMAT_SEPARATOR, Format, ISO_FORMAT, NANOSECOND_FORMAT};
-pub use key::{KEY_REPAIRS, KeyOrigin, KeyRepair};
-pub use lists::{Link, List, MAX_LIST_DEPTH, Nested, PARENT_KEY};
-pub use load::{Pack, PackFault, PackFaults};
+pub use key_details::{KEY_REPAIRS, KeyRepair};
+pub use lists::{Link, MAX_LIST_DEPTH, PARENT_KEY};
+pub use load::Pack;
 pub use marts::{Days, Lock, MARTS, Mart};
-pub use origin::TypeOrigin;
 pub use path::{Path, Segment, step};
-pub use platinum::{
-    Chunking, Clustering, Model, PLATINUM, SearchIndex, TextColumn, is_dataset_column,
-};
+pub use platinum::{PLATINUM, is_dataset_column};
 pub use rates::{FOLLOWED_RATES, RATES, RateSheet};
+pub use search_index::{Chunking, Clustering, Model, SearchIndex, TextColumn};
 pub use settings::{EMBEDDING_MODEL, SETTINGS, Settings};
 pub use types::{Element, field_type};
 

@@ -8,9 +8,9 @@ use serde::{Deserialize, Deserializer};
 use serde_yaml_ng::Value;
 
 use super::entity::CurrencyRates;
+use super::fault::PackFault;
 use super::format::numbers::{day, scaled};
 use super::load::lines::Lines;
-use super::load::{Pack, PackFault};
 
 /// The file of user-supplied rates, which replace the pack's rates for each listed currency.
 pub const RATES: &str = "rates.yaml";
@@ -60,30 +60,22 @@ pub(super) fn user_rates(files: &[(String, Vec<u8>)]) -> Result<CurrencyRates, V
     if errors.is_empty() { Ok(rates) } else { Err(errors) }
 }
 
-impl Pack {
-    /// Returns the rates in a pack's files by currency and day, without reading the rest of the
-    /// pack. The catalog stores the result, so it must be the same in every release.
-    pub fn rates_in(files: &[(String, Vec<u8>)]) -> BTreeMap<(String, i32), i128> {
-        #[derive(Deserialize)]
-        struct Declared {
-            rates: RawRates,
-        }
-        let declared = files
-            .iter()
-            .find(|(path, _)| path == "entities.yaml")
-            .and_then(|(_, content)| std::str::from_utf8(content).ok())
-            .filter(|text| text.contains("rates"))
-            .and_then(|text| serde_yaml_ng::from_str::<Declared>(text).ok());
-        let declared = declared.map(|declared| declared.rates).unwrap_or_default();
-        let mut rates = validate("", &Lines::new(""), &declared, &mut Vec::new());
-        rates.extend(user_rates(files).unwrap_or_default());
-        by_day(&rates)
+/// See [`super::Pack::rates_in`].
+pub(super) fn in_files(files: &[(String, Vec<u8>)]) -> BTreeMap<(String, i32), i128> {
+    #[derive(Deserialize)]
+    struct Declared {
+        rates: RawRates,
     }
-
-    /// Returns the pack's rates by currency and day.
-    pub fn rates_by_day(&self) -> BTreeMap<(String, i32), i128> {
-        by_day(self.rates())
-    }
+    let declared = files
+        .iter()
+        .find(|(path, _)| path == "entities.yaml")
+        .and_then(|(_, content)| std::str::from_utf8(content).ok())
+        .filter(|text| text.contains("rates"))
+        .and_then(|text| serde_yaml_ng::from_str::<Declared>(text).ok());
+    let declared = declared.map(|declared| declared.rates).unwrap_or_default();
+    let mut rates = validate("", &Lines::new(""), &declared, &mut Vec::new());
+    rates.extend(user_rates(files).unwrap_or_default());
+    by_day(&rates)
 }
 
 /// A pack's rates, in a form that can be edited.
@@ -102,7 +94,7 @@ impl RateSheet {
     /// Reads the files of a pack.
     pub fn of(files: &[(String, Vec<u8>)]) -> Result<Self, Error> {
         let mut sheet = Self::default();
-        for ((currency, day), rate) in Pack::rates_in(files) {
+        for ((currency, day), rate) in in_files(files) {
             let from = DateTime::UNIX_EPOCH.date_naive() + TimeDelta::days(day.into());
             sheet.rates.entry(currency).or_default().insert(from, rate);
         }
@@ -156,7 +148,7 @@ impl RateSheet {
 }
 
 /// Of two rates for one day, ingestion also uses the last.
-fn by_day(rates: &CurrencyRates) -> BTreeMap<(String, i32), i128> {
+pub(super) fn by_day(rates: &CurrencyRates) -> BTreeMap<(String, i32), i128> {
     let mut all = BTreeMap::new();
     for (currency, dated) in rates {
         all.extend(dated.iter().map(|(day, rate)| ((currency.clone(), *day), *rate)));

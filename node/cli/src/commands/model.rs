@@ -245,7 +245,9 @@ async fn add(ctx: &Context, model: &str, name: Option<String>) -> Result<(), Err
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     match cmd {
         Cmd::Add { model, name } => add(ctx, &model, name).await,
-        Cmd::Enable { model } => super::pack::settings::enable_model(ctx, &model).await,
+        Cmd::Enable { model } => {
+            super::pack::settings::enable_model(ctx, Box::pin(ensure(ctx, &model))).await
+        }
         Cmd::List(limit) => {
             let found = list(ctx, limit.limit).await?;
             let row = |m: &lakewright_api::admin::Model| -> Value {

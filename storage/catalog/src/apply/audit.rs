@@ -66,7 +66,8 @@ pub(super) fn record(
     let mut count = tx.get::<AuditCounts>(&of)?.unwrap_or(0) + 1;
     let too_old = u64::try_from(tx.now - KEEP).unwrap_or(0);
     for (key, ()) in tx.between::<AuditOf>(&(of, 0), &(of, at), PRUNE_BATCH)? {
-        if count <= MAX_AUDIT_ENTRIES && (key.1 >= too_old || super::clock::is_in_doubt(tx)?) {
+        if count <= MAX_AUDIT_ENTRIES && (key.1 >= too_old || super::clock_trust::is_in_doubt(tx)?)
+        {
             break;
         }
         tx.remove::<Audit>(&key.1);

@@ -1,27 +1,17 @@
 //! Records gaps in catalog time, and applies the decisions about them.
 
-use lakewright_proto::Feature;
 use lakewright_storage::error::Result;
 
+use super::clock_trust::is_checked;
 use crate::Rejection;
 use crate::command::{ClockCommand, Reply};
-use crate::keyspace::{Cluster, Nodes, Schedules};
+use crate::keyspace::{Cluster, Schedules};
 use crate::records::{ClockJump, ClusterRecord};
 use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read as _;
 
 /// A command can take this long to reach the log, so a smaller difference is not a wrong clock.
 const DELAY_US: i64 = 60 * 1_000_000;
-
-/// Returns whether the cluster checks its clock. The level is unknown until a node has registered.
-pub(super) fn is_checked(tx: &Tx<'_>) -> Result<bool> {
-    Ok(!tx.all::<Nodes>()?.is_empty() && tx.supports(Feature::ClockJumps)?)
-}
-
-/// Returns whether nothing may be removed for its age.
-pub(super) fn is_in_doubt(tx: &Tx<'_>) -> Result<bool> {
-    Ok(tx.get::<Cluster>(&String::new())?.is_some_and(|cluster| cluster.doubts_clock()))
-}
 
 /// Advances to the next command. A gap is recorded first, so that no command can act on it unseen.
 pub(super) fn advance(tx: &mut Tx<'_>, proposed_at: i64) -> Result<()> {

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use lakewright_proto::{ErrorCode, TenantId};
 
 use super::alerts::raise;
-use super::tables::{add_file, ensure_table, table_by_id, touch};
+use super::table_definitions::ensure_table;
+use super::tables::{add_file, table_by_id, touch};
 use crate::command::{ClosingStep, LockRows, Reply};
 use crate::keyspace::{CheckedMonths, Closings, Tables, Tenants};
 use crate::records::{Alert, CheckedMonth, Closing, ClosingCheck, FileRange, Restatement};

@@ -1,11 +1,11 @@
 //! Cluster, tenants, users, tokens, connectors.
 
-use lakewright_proto::{
-    ConnectorId, ErrorCode, Feature, Message, RunId, TenantId, TokenId, UserId,
-};
+use lakewright_proto::{ConnectorId, ErrorCode, Feature, Message, RunId, TenantId, UserId};
 
 use super::release::release_of;
-use super::tables::ensure_table;
+use super::table_definitions::ensure_table;
+use super::tokens::create_token;
+use super::unique_ids::require_unused_id;
 use crate::command::{Command, Reply, TableSpec};
 use crate::keyspace::*;
 use crate::records::*;
@@ -119,7 +119,7 @@ pub(super) fn update_tenant(
 pub(super) fn set_compatibility(tx: &mut Tx<'_>, id: TenantId, release: Release) -> Done {
     let tenant = tx.need::<Tenants>(&id, || format!("tenant {id}"))?;
     if release_of(tx, &tenant)? != release {
-        super::gold::outdate_marts(tx, id)?;
+        super::mart_state::outdate_marts(tx, id)?;
     }
     tx.put::<Tenants>(&id, &Tenant { compatibility: Some(release), ..tenant })?;
     Ok(Reply::Done)
@@ -184,29 +184,6 @@ pub(super) fn update_user(
     Ok(Reply::Done)
 }
 
-pub(super) fn create_token(tx: &mut Tx<'_>, token: &Token, hash: &[u8; 32]) -> Done {
-    tx.need::<Users>(&(token.tenant_id, token.user_id), || "the token's user".into())?;
-    if tx.get::<Tokens>(hash)?.is_some() {
-        return refuse(ErrorCode::AlreadyExists, "this token exists already");
-    }
-    require_unused_id(
-        tx.get::<TokenIds>(&(token.tenant_id, token.id))?.is_none(),
-        "token",
-        &token.id,
-    )?;
-    tx.put::<Tokens>(hash, &Token { created_at: tx.now, ..token.clone() })?;
-    tx.put::<TokenIds>(&(token.tenant_id, token.id), hash)?;
-    Ok(Reply::Done)
-}
-
-pub(super) fn revoke_token(tx: &mut Tx<'_>, tenant: TenantId, token: TokenId) -> Done {
-    let hash = tx.need::<TokenIds>(&(tenant, token), || format!("token {token}"))?;
-    let mut record = tx.need::<Tokens>(&hash, || format!("token {token}"))?;
-    record.revoked_at.get_or_insert(tx.now);
-    tx.put::<Tokens>(&hash, &record)?;
-    Ok(Reply::Done)
-}
-
 pub(super) fn create_connector(
     tx: &mut Tx<'_>,
     connector: &Connector,
@@ -238,7 +215,7 @@ pub(super) fn update_connector(
     forget: &[String],
 ) -> Done {
     let key = (connector.tenant_id, connector.id);
-    let old = super::deleted::existing(tx, &key)?;
+    let old = super::live_connectors::existing(tx, &key)?;
     if old.version != connector.version {
         return refuse(
             ErrorCode::Conflict,
@@ -299,7 +276,7 @@ pub(super) fn set_connector_status(
     status: &ConnectorStatus,
 ) -> Done {
     let key = (tenant, id);
-    let mut connector = super::deleted::existing(tx, &key)?;
+    let mut connector = super::live_connectors::existing(tx, &key)?;
     super::site::check_status(tx, &connector, status)?;
     if let ConnectorStatus::Broken { reason, .. } = status {
         super::alerts::connector_broken(tx, &connector, None, reason)?;
@@ -332,16 +309,4 @@ pub(super) fn break_connector(
     connector.status = ConnectorStatus::Broken { reason: reason.clone(), since: tx.now };
     tx.put::<Connectors>(&key, &connector)?;
     Ok(())
-}
-
-/// Rejects an ID that is already in use.
-pub(super) fn require_unused_id(
-    is_free: bool,
-    what: &str,
-    id: &impl std::fmt::Display,
-) -> Result<(), ApplyError> {
-    if is_free {
-        return Ok(());
-    }
-    refuse(ErrorCode::AlreadyExists, format!("{what} {id} exists already; use a new id"))
 }

@@ -3,10 +3,10 @@
 use lakewright_proto::{ErrorCode, Layer, TableId};
 use lakewright_storage::table::{BucketState, IndexRun};
 
+use super::deltas::{self, fence};
 use super::rewrite::restart;
-use super::silver::fence;
 use super::tables::table_by_id;
-use super::{alerts, gold, index, publish, rebuilds};
+use super::{alerts, mart_state, publish, rebuild_requests, stages};
 use crate::command::{CommitRebuild, DamageCommand, PublishCommand, PublishStep, Reply};
 use crate::keyspace::*;
 use crate::reads::lake::damage::{damage_to, has_any, publication_of};
@@ -65,7 +65,7 @@ pub(super) fn apply(tx: &mut Tx<'_>, command: &DamageCommand) -> Result<Reply, A
             reindex(tx, *table, *version, runs, omitted)?;
         }
         DamageCommand::Replace { step, is_exact } => {
-            if let Some(commit) = rebuilds::assemble(tx, step)? {
+            if let Some(commit) = stages::assemble(tx, step)? {
                 replace(tx, &commit, *is_exact)?;
             }
         }
@@ -116,7 +116,7 @@ fn alert(tx: &mut Tx<'_>, damage: &Damage, kind: &str, message: String) -> Done 
 /// Outdates whatever used an object, so that its own job produces it again.
 fn request_repair(tx: &mut Tx<'_>, damage: &Damage) -> Done {
     match damage.contents {
-        Contents::Build => gold::outdate(tx, damage.table)?,
+        Contents::Build => mart_state::outdate(tx, damage.table)?,
         Contents::Publication => {
             if let Some(publication) = publication_of(tx, damage.tenant, &damage.path)? {
                 publish::apply(tx, &PublishCommand::on(&publication, PublishStep::Withdraw(None)))?;
@@ -156,7 +156,7 @@ fn clear(tx: &mut Tx<'_>, cleared: Vec<Damage>) -> Done {
         end_loss(tx, damage)?;
         for table in &damage.unmerged {
             if tx.has::<TableIds>(table)? {
-                rebuilds::request(tx, damage.tenant, *table, "a lost Bronze file is back")?;
+                rebuild_requests::request(tx, damage.tenant, *table, "a lost Bronze file is back")?;
             }
         }
     }
@@ -210,7 +210,7 @@ fn reindex(
         return refuse(ErrorCode::Conflict, format!("{} changed during its repair", table.name));
     }
     let old: Vec<_> = tx.scan::<IndexRuns>(&id)?.into_iter().map(|((.., run), _)| run).collect();
-    index::replace_runs(tx, &table, 0, runs, &old)?;
+    deltas::replace_runs(tx, &table, 0, runs, &old)?;
     let (replaced, lost): (Vec<Damage>, Vec<Damage>) =
         damaged.into_iter().partition(Damage::is_index);
     for damage in lost {
@@ -232,8 +232,8 @@ fn replace(tx: &mut Tx<'_>, c: &CommitRebuild, is_exact: bool) -> Done {
     {
         return refuse(ErrorCode::Conflict, format!("{} changed during its repair", table.name));
     }
-    rebuilds::swap_files(tx, &mut table, &state, c)?;
-    rebuilds::discard_stages(tx, c.table)?;
+    stages::swap_files(tx, &mut table, &state, c)?;
+    stages::discard_stages(tx, c.table)?;
     // The update time stays, because no data has arrived.
     (table.rows, table.version, state.live_rows) = (live_rows, tx.version, live_rows);
     // A running rebuild refers to the old files.

@@ -5,7 +5,7 @@ use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Feature, TenantId};
 use lakewright_storage::paths::Month;
 
-use super::gold::{record, record_unchanged, retire, watermark};
+use super::mart_state::{record, record_unchanged, retire, watermark};
 use super::tables::{add_file, table_by_id, touch};
 use crate::Rejection;
 use crate::command::{CommitGold, ReplaceDay, Reply};
@@ -129,7 +129,7 @@ pub(super) fn expire(
 ) -> Result<(), ApplyError> {
     if !first.expires_days()
         || hold_on(tx, table, true)?.is_some()
-        || super::clock::is_in_doubt(tx)?
+        || super::clock_trust::is_in_doubt(tx)?
     {
         return Ok(());
     }

@@ -1,25 +1,14 @@
 //! Deleting a connector cancels its runs, removes its secrets and schedule, and frees its name.
 //! Ingested data is kept.
 
-use lakewright_proto::{ConnectorId, ErrorCode, TenantId};
+use lakewright_proto::{ConnectorId, TenantId};
 
+use super::live_connectors::existing;
 use crate::command::Reply;
 use crate::keyspace::*;
 use crate::records::*;
-use crate::state::transaction::{ApplyError, Tx, refuse};
+use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read;
-
-/// Returns a connector, or an error if it was deleted.
-pub(super) fn existing(
-    tx: &Tx<'_>,
-    key: &(TenantId, ConnectorId),
-) -> Result<Connector, ApplyError> {
-    let connector = tx.need::<Connectors>(key, || format!("connector {}", key.1))?;
-    if matches!(connector.status, ConnectorStatus::Deleted { .. }) {
-        return refuse(ErrorCode::NotFound, format!("connector {:?} was deleted", connector.name));
-    }
-    Ok(connector)
-}
 
 /// Marks a connector as deleted. Rebuilds still need its configuration and lineage its name.
 pub(super) fn delete(

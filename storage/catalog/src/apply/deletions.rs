@@ -1,11 +1,12 @@
 //! Deletes objects and their dependents at a user's request.
 
-use lakewright_proto::{CommitSeq, ErrorCode, Layer, RunId, TenantId, TokenId, UserId};
+use lakewright_proto::{CommitSeq, ErrorCode, RunId, TenantId, TokenId, UserId};
 use lakewright_storage::error::Result as Stored;
 use lakewright_storage::table::StreamCounts;
 
-use super::limits::{PACKS, RUNS, TOKENS, USERS, decrement};
-use super::undelete;
+use super::limits::{RUNS, TOKENS, USERS, decrement};
+use super::packs::pack;
+use super::{deleted_records, undelete};
 use crate::command::{Deletion, Reply};
 use crate::keyspace::*;
 use crate::records::*;
@@ -54,7 +55,7 @@ fn user(tx: &mut Tx<'_>, key: (TenantId, UserId)) -> Result<(), ApplyError> {
     super::identity::forget_user(tx, &user);
     tx.remove::<UserEmails>(&(user.email, key.0));
     tx.remove::<Users>(&key);
-    undelete::forget_grantee(tx, key.0, &Grantee::User(key.1))?;
+    deleted_records::forget_grantee(tx, key.0, &Grantee::User(key.1))?;
     super::grants::edit(tx, key.0, |rules| rules.forget(&Grantee::User(key.1)))?;
     Ok(decrement(tx, key.0, &USERS, 1)?)
 }
@@ -112,40 +113,4 @@ fn run(tx: &mut Tx<'_>, key: (TenantId, RunId)) -> Result<(), ApplyError> {
         )?;
     }
     Ok(decrement(tx, key.0, &RUNS, counted)?)
-}
-
-/// Deletes a pack version for one tenant. The caller must check that no record depends on it.
-pub(super) fn pack(tx: &mut Tx<'_>, tenant: TenantId, hash: &String) -> Result<(), ApplyError> {
-    let mut pack = tx.need::<Packs>(hash, || format!("pack {hash}"))?;
-    if !pack.tenants.remove(&tenant) {
-        return refuse(ErrorCode::NotFound, format!("pack {hash} is none that the tenant loaded"));
-    }
-    // All tenants can use the system tenant's packs.
-    let is_shared = tx.cluster()?.system_tenant == tenant;
-    let pins = if is_shared { tx.all::<PackPins>()? } else { tx.scan::<PackPins>(&tenant)? };
-    if pins.iter().any(|(_, pinned)| pinned == hash) {
-        return refuse(
-            ErrorCode::Conflict,
-            format!("this version of {} is in use: pin another one first", pack.name),
-        );
-    }
-    let tables =
-        if is_shared { tx.all::<Tables>()? } else { tx.scan::<Tables>(&(tenant, Layer::Silver))? };
-    if let Some((_, table)) = tables.iter().find(|(_, table)| table.pack.as_ref() == Some(hash)) {
-        let which = if table.tenant_id == tenant {
-            format!("table silver.{}", table.name)
-        } else {
-            "a table of another tenant".to_owned()
-        };
-        return refuse(
-            ErrorCode::Conflict,
-            format!("{which} is of this version of {}, and of no later one", pack.name),
-        );
-    }
-    if pack.tenants.is_empty() {
-        tx.remove::<Packs>(hash);
-    } else {
-        tx.put::<Packs>(hash, &pack)?;
-    }
-    Ok(decrement(tx, tenant, &PACKS, 1)?)
 }

@@ -2,7 +2,7 @@
 
 use lakewright_proto::{CommitSeq, ErrorCode, Layer, TableId, TenantId};
 
-use super::lifecycle::check_hold;
+use super::holds::check_hold;
 use super::limits::{TENANTS, decrement, installation};
 use super::tables::table_by_id;
 use crate::command::Reply;
@@ -120,7 +120,7 @@ pub(super) fn begin_table(
         let newest = newest.filter(|(_, build)| !build.is_frozen());
         let reads = newest
             .is_some_and(|(_, build)| build.inputs.iter().any(|input| input.table == id))
-            && !super::views::outlasts_input(tx, &other, &table)?;
+            && !super::view_builds::outlasts_input(tx, &other, &table)?;
         if reads
             || other
                 .lookups
@@ -162,7 +162,7 @@ fn drop_table(tx: &mut Tx<'_>, table: Table) -> Result<(), ApplyError> {
 
 pub(super) fn erase_table(tx: &mut Tx<'_>, table: TableId, is_gone: bool) -> Done {
     let dropped = tx.need::<DroppedTables>(&table, || format!("a deleted table {table}"))?;
-    super::undelete::finalize(tx, dropped.tenant_id, |deleted| deleted.includes(table))?;
+    super::deleted_records::finalize(tx, dropped.tenant_id, |deleted| deleted.includes(table))?;
     if erase_recalled(tx) {
         return Ok(Reply::Done);
     }

@@ -1,15 +1,15 @@
 //! Atomically replaces one day of a mart. A build lists the files that it keeps again.
 
-use lakewright_proto::{CommitSeq, ErrorCode, Feature, FileId, Layer, TableId, TenantId};
-use lakewright_storage::table::{DataFile, SilverDelta};
+use lakewright_proto::{ErrorCode, Feature, FileId, Layer};
+use lakewright_storage::table::SilverDelta;
 
-use super::silver::apply_delta;
-use super::tables::{add_file, end_vector, ensure_table, remove_file, table_by_id, touch};
-use super::{days, lineage, views};
+use super::deltas::apply_delta;
+use super::mart_state::{record, record_unchanged, retire, use_row_numbers, watermark};
+use super::table_definitions::ensure_table;
+use super::tables::{add_file, table_by_id};
+use super::{days, lineage, view_builds};
 use crate::command::{CommitGold, MartCommand, Reply};
 use crate::keyspace::*;
-use crate::reads::lake::publish::DAYS_SUFFIX;
-use crate::reads::row_numbers;
 use crate::records::*;
 use crate::state::transaction::{ApplyError, Tx, refuse};
 use crate::state::view::Read;
@@ -17,25 +17,6 @@ use crate::state::view::Read;
 /// Maximum files per mart build and segments per index.
 const MAX_FILES: usize = 64;
 const MAX_SEGMENTS: usize = 1_024;
-
-/// Requests a full build of each mart.
-pub(super) fn outdate_marts(tx: &mut Tx<'_>, tenant: TenantId) -> Result<(), ApplyError> {
-    for (_, table) in tx.scan::<Tables>(&(tenant, Layer::Gold))? {
-        outdate(tx, table.id)?;
-    }
-    Ok(())
-}
-
-/// Adds an input that is never current to a table's last build, so that a full build follows.
-pub(super) fn outdate(tx: &mut Tx<'_>, table: TableId) -> Result<(), ApplyError> {
-    let last = tx.scan::<GoldBuilds>(&table)?.pop();
-    if let Some((key, mut build)) = last.filter(|(_, build)| !build.is_frozen()) {
-        build.inputs.retain(|input| input.table != GoldInput::DEFINITIONS);
-        build.inputs.push(GoldInput::at_version(GoldInput::DEFINITIONS, 0));
-        tx.put::<GoldBuilds>(&key, &build)?;
-    }
-    Ok(())
-}
 
 pub(super) fn apply(tx: &mut Tx<'_>, command: &MartCommand) -> Result<Reply, ApplyError> {
     match command {
@@ -46,7 +27,7 @@ pub(super) fn apply(tx: &mut Tx<'_>, command: &MartCommand) -> Result<Reply, App
 
 /// Commits a build whose definition is still pinned, and queues its lineage event.
 pub(super) fn commit_build(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyError> {
-    views::check_build(tx, c)?;
+    view_builds::check_build(tx, c)?;
     let reply = commit(tx, c)?;
     lineage::note_build(tx, c)?;
     Ok(reply)
@@ -190,73 +171,6 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
         table.rows = c.build.rows;
     }
     record(tx, table, &build)
-}
-
-/// Records the numbers of the rows that these files add to a SQL table.
-pub(super) fn use_row_numbers(
-    tx: &mut Tx<'_>,
-    table: &Table,
-    build: &GoldBuild,
-    files: &[DataFile],
-) -> Result<(), ApplyError> {
-    let Some(end) = row_numbers::end(files.iter()) else { return Ok(()) };
-    if !build.is_frozen() || !tx.supports(Feature::RowNumbers)? {
-        return Ok(());
-    }
-    let end = end.saturating_sub(row_numbers::skipped(tx.cluster()?.incarnation));
-    let key = row_numbers::slot(table.tenant_id, &table.name);
-    if tx.get::<RowNumbers>(&key)?.is_none_or(|recorded| recorded < end) {
-        tx.put::<RowNumbers>(&key, &end)?;
-    }
-    Ok(())
-}
-
-pub(super) fn watermark(build: &GoldBuild) -> CommitSeq {
-    build.inputs.iter().map(|i| i.watermark).max().unwrap_or_default()
-}
-
-pub(super) fn record(
-    tx: &mut Tx<'_>,
-    table: Table,
-    build: &GoldBuild,
-) -> Result<Reply, ApplyError> {
-    let id = table.id;
-    tx.put::<GoldBuilds>(&(id, build.date), &GoldBuild { built_at: tx.now, ..build.clone() })?;
-    touch(tx, table)?;
-    Ok(Reply::Gold(id))
-}
-
-/// Records a build that changed no row. The Iceberg tables that were current remain so.
-pub(super) fn record_unchanged(
-    tx: &mut Tx<'_>,
-    table: Table,
-    build: &GoldBuild,
-) -> Result<Reply, ApplyError> {
-    let fingerprint = Table { version: tx.version, ..table.clone() }.fingerprint();
-    for suffix in ["", DAYS_SUFFIX] {
-        let key = (table.tenant_id, table.layer, format!("{}{suffix}", table.name));
-        let Some(mut publication) = tx.get::<Publications>(&key)? else { continue };
-        if let Some(current) = publication.current.as_mut().filter(|m| m.describes(&table)) {
-            current.fingerprint = fingerprint;
-            tx.put::<Publications>(&key, &publication)?;
-        }
-    }
-    record(tx, table, build)
-}
-
-/// Removes a build's rows, and its files except for `kept`.
-pub(super) fn retire(
-    tx: &mut Tx<'_>,
-    table: &mut Table,
-    build: &GoldBuild,
-    kept: &[FileId],
-) -> Result<(), ApplyError> {
-    for file in build.files.iter().filter(|file| !kept.contains(file)) {
-        remove_file(tx, table, 0, *file)?;
-        end_vector(tx, table.id, 0, *file)?;
-    }
-    table.rows = table.rows.saturating_sub(build.rows);
-    Ok(())
 }
 
 /// Applies an incremental build to the files of `last`.

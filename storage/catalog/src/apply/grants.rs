@@ -28,7 +28,9 @@ pub(super) fn apply(
             let next = AccessRules { revision: rules.revision + 1, ..rules.clone() };
             tx.put::<TenantRules>(&tenant, &next)?;
         }
-        GrantCommand::RevokeOnDeleted(revoked) => super::undelete::revoke(tx, tenant, revoked)?,
+        GrantCommand::RevokeOnDeleted(revoked) => {
+            super::deleted_records::revoke(tx, tenant, revoked)?
+        }
         GrantCommand::Provide { user, groups, .. } => {
             tx.need::<Users>(&(tenant, *user), || format!("user {user}"))?;
             edit(tx, tenant, |rules| {

@@ -2,7 +2,7 @@
 
 use lakewright_proto::{Feature, TenantId, UserId};
 
-use super::control::{create_token, revoke_token};
+use super::tokens::{create_token, revoke_token};
 use super::users::{has_accounts_level, set_address};
 use crate::command::{Command, Credential, IdentityCommand, Reply};
 use crate::keyspace::*;

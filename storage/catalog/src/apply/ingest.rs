@@ -6,6 +6,7 @@ use lakewright_proto::{
 use lakewright_storage::table::{DataFile, StreamCounts};
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::shard_epochs::{fence, next_epoch};
 use super::tables::{add_file, system_table, table_by_id, touch};
 use crate::command::{CommitBronze, CommitReplay, Reply};
 use crate::keyspace::*;
@@ -19,18 +20,9 @@ type Done = Result<Reply, ApplyError>;
 const WHOLE_POSITION: usize = 1 << 10;
 const POSITION_BEGINNING: usize = 128;
 
-/// Returns the next fencing token. Tokens increase across all incarnations of the cluster.
-pub(super) fn next_epoch(tx: &mut Tx<'_>) -> Result<ShardEpoch, ApplyError> {
-    let mut cluster = tx.cluster()?;
-    cluster.last_epoch += 1;
-    let epoch = ShardEpoch((u64::from(cluster.incarnation) << 40) | cluster.last_epoch);
-    tx.put_cluster(&cluster)?;
-    Ok(epoch)
-}
-
 pub(super) fn claim_shard(tx: &mut Tx<'_>, id: ShardId, node: NodeId) -> Done {
     let mut shard = tx.need::<Shards>(&id, || format!("shard {id}"))?;
-    super::nodes::may_claim(shard.assigned, node, || format!("shard {id}"))?;
+    super::claims::may_claim(shard.assigned, node, || format!("shard {id}"))?;
     let epoch = next_epoch(tx)?;
     shard.owner = Some(node);
     shard.epoch = epoch;
@@ -58,21 +50,8 @@ pub(super) fn end_shard(
             false,
         )?;
     }
-    super::nodes::touch_tenant(tx, shard.tenant_id)?;
+    super::claims::touch_tenant(tx, shard.tenant_id)?;
     Ok(Reply::Done)
-}
-
-pub(super) fn fence(shard: &Shard, epoch: ShardEpoch) -> Result<(), ApplyError> {
-    if shard.epoch != epoch {
-        return refuse(
-            ErrorCode::Fenced,
-            format!(
-                "shard {} is owned under epoch {}, not {epoch}: another owner has taken over",
-                shard.id, shard.epoch
-            ),
-        );
-    }
-    Ok(())
 }
 
 /// Shortens a long position to a prefix and a hash. Commit records are kept forever, and large
@@ -237,7 +216,7 @@ fn record(
         cluster.revised_from = Some(seq.0);
     }
     tx.put_cluster(&cluster)?;
-    let load = super::operations::add_records(tx, shard, run_id, &source)?;
+    let load = super::open_operations::add_records(tx, shard, run_id, &source)?;
     let is_staged = load.as_ref().is_some_and(OpenOperation::is_staged);
     let mut feeds = Vec::with_capacity(entities.len());
     for (table, checked) in entities {
@@ -280,7 +259,7 @@ fn record(
         }
         tx.put::<TableQuality>(&key, &standing)?;
         if !is_staged {
-            super::rebuilds::request_if_late(tx, &silver, pack)?;
+            super::rebuild_requests::request_if_late(tx, &silver, pack)?;
         }
         feeds.push(*table);
         if !run.feeds.contains(table) {
@@ -289,7 +268,7 @@ fn record(
         run.awaits.insert(*table, seq);
     }
     if !is_staged && matches!(source, BronzeSource::Read { .. }) {
-        super::rebuilds::request_if_missed(tx, shard, pack, &feeds)?;
+        super::rebuild_requests::request_if_missed(tx, shard, pack, &feeds)?;
     }
     // Older nodes would store these counts without it.
     let plain = if tx.supports(Feature::PartialRebuilds)? { counts.plain } else { 0 };

@@ -11,7 +11,7 @@ use crate::state::transaction::{ApplyError, Tx, refuse};
 use crate::state::view::Read;
 
 pub(super) fn swap_secret(tx: &mut Tx<'_>, swap: &SwapSecret) -> Result<Reply, ApplyError> {
-    super::deleted::existing(tx, &(swap.key.0, swap.key.1))?;
+    super::live_connectors::existing(tx, &(swap.key.0, swap.key.1))?;
     if tx.get::<Secrets>(&swap.key)? != swap.old {
         return refuse(ErrorCode::Conflict, "the secret was changed concurrently");
     }

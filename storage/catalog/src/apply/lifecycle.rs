@@ -2,6 +2,7 @@
 
 use lakewright_proto::{CommitSeq, ErrorCode, FileId, Layer, ShardId, TenantId};
 
+use super::holds::check_hold;
 use super::tables::{remove_file, table_by_id};
 use crate::command::{Expire, Expired, LifecycleCommand, Reply};
 use crate::keyspace::*;
@@ -63,15 +64,6 @@ fn place_hold(tx: &mut Tx<'_>, tenant: TenantId, hold: &Hold) -> Done {
     Ok(tx.put::<Holds>(&key, &Hold { placed_at: tx.now, ..hold.clone() })?)
 }
 
-/// Rejects a deletion that a hold covers.
-pub(super) fn check_hold(hold: Option<Hold>) -> Done {
-    let Some(Hold { name, .. }) = hold else { return Ok(()) };
-    let message = format!(
-        "the data is under legal hold {name:?}; release it with `lakewright hold release {name}`"
-    );
-    refuse(ErrorCode::Conflict, message)
-}
-
 fn require(is_current: bool) -> Done {
     match is_current {
         true => Ok(()),
@@ -83,7 +75,7 @@ fn require(is_current: bool) -> Done {
 
 fn expire(tx: &mut Tx<'_>, step: &Expire) -> Done {
     // A restore only records which files are gone already.
-    if super::clock::is_in_doubt(tx)? && !tx.cluster()?.holds_objects(tx.now) {
+    if super::clock_trust::is_in_doubt(tx)? && !tx.cluster()?.holds_objects(tx.now) {
         return crate::Rejection::ClockUnconfirmed.refuse(&[]);
     }
     let mut table = table_by_id(tx, step.table)?;
@@ -145,7 +137,7 @@ fn files(
         let entry = remove_file(tx, table, 0, *id)?;
         // A fast clock may have dated the rows, and its repair corrects only the file's time.
         let is_old = entry.file.time_range.1 < before
-            || entry.file.created_at < before && super::clock::is_checked(tx)?;
+            || entry.file.created_at < before && super::clock_trust::is_checked(tx)?;
         require(is_old)?;
         table.rows = table.rows.saturating_sub(entry.file.visible_rows());
         version = version.max(entry.versions().1);

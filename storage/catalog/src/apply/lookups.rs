@@ -2,7 +2,7 @@
 
 use lakewright_proto::ErrorCode;
 
-use super::silver::{add_changes, apply_delta, fence};
+use super::deltas::{add_changes, apply_delta, fence};
 use super::tables::{table_by_id, touch};
 use crate::command::{CommitLookups, Reply, TableSpec};
 use crate::keyspace::*;
@@ -51,7 +51,7 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitLookups) -> Result<Reply, ApplyE
     table.rows = rows;
     add_changes(tx, &table, &c.delta, c.watermark)?;
     tx.put::<Buckets>(&key, &state)?;
-    super::nodes::touch_tenant(tx, table.tenant_id)?;
+    super::claims::touch_tenant(tx, table.tenant_id)?;
     let commit = LookupCommit {
         sources,
         watermark: c.watermark,

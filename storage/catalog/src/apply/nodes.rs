@@ -2,9 +2,10 @@
 
 use std::collections::btree_map::{BTreeMap, Entry};
 
-use lakewright_proto::{ErrorCode, Feature, NodeId, ShardEpoch, ShardId, TableId, TenantId};
+use lakewright_proto::{ErrorCode, Feature, NodeId, ShardEpoch, ShardId, TableId};
 
-use super::ingest::next_epoch;
+use super::claims::touch_tenant;
+use super::shard_epochs::next_epoch;
 use crate::command::Reply;
 use crate::keyspace::*;
 use crate::levels::check_build;
@@ -157,33 +158,10 @@ pub(super) fn assign(
     Ok(Reply::Done)
 }
 
-/// Marks a tenant as changed so that supervisors reconcile it.
-pub(super) fn touch_tenant(tx: &mut Tx<'_>, id: TenantId) -> Result<(), ApplyError> {
-    if let Some(tenant) = tx.get::<Tenants>(&id)? {
-        tx.put::<Tenants>(&id, &tenant)?;
-    }
-    Ok(())
-}
-
 fn require_active(tx: &Tx<'_>, node: NodeId) -> Result<(), ApplyError> {
     match tx.get::<Nodes>(&node)? {
         Some(n) if n.state == NodeState::Active => Ok(()),
         _ => refuse(ErrorCode::Conflict, format!("node {node} takes no work now")),
-    }
-}
-
-/// Rejects a claim on work that is assigned to another node.
-pub(super) fn may_claim(
-    assigned: Option<NodeId>,
-    node: NodeId,
-    what: impl FnOnce() -> String,
-) -> Result<(), ApplyError> {
-    match assigned {
-        Some(other) if other != node => refuse(
-            ErrorCode::Fenced,
-            format!("{} is assigned to node {other}, not to node {node}", what()),
-        ),
-        _ => Ok(()),
     }
 }
 
@@ -195,18 +173,10 @@ pub(super) fn shard_read(
     epoch: ShardEpoch,
 ) -> Done {
     let shard = tx.need::<Shards>(&id, || format!("shard {id}"))?;
-    super::ingest::fence(&shard, epoch)?;
+    super::shard_epochs::fence(&shard, epoch)?;
     if tx.get::<Runs>(&(shard.tenant_id, run))?.is_some_and(|r| !r.is_over()) {
         tx.put::<ShardsRead>(&(run, id), &())?;
         touch_tenant(tx, shard.tenant_id)?;
     }
     Ok(Reply::Done)
-}
-
-/// Deletes the shard completion markers of a finished run.
-pub(super) fn forget_read(tx: &mut Tx<'_>, run: lakewright_proto::RunId) -> Result<(), ApplyError> {
-    for (key, ()) in tx.scan::<ShardsRead>(&run)? {
-        tx.remove::<ShardsRead>(&key);
-    }
-    Ok(())
 }

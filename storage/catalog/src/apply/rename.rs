@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 
 use lakewright_proto::{ConnectorId, ErrorCode, Feature, Layer, TenantId};
 
-use super::alter::{extend_erasures, rename_table};
-use super::lifecycle::check_hold;
-use super::tables::{pin_pack, table_by_id};
+use super::holds::check_hold;
+use super::packs::pin_pack;
+use super::table_names::{extend_erasures, remember, rename_table};
+use super::tables::table_by_id;
 use crate::Rejection;
 use crate::command::{Rename, RenamingPin, Reply, TableRename};
 use crate::keyspace::*;
@@ -24,20 +25,6 @@ pub(super) fn apply(tx: &mut Tx<'_>, tenant: TenantId, c: &Rename) -> Result<Rep
         Rename::Connector(id, to) => connector(tx, tenant, *id, to).map(|()| Reply::Done),
         Rename::InPack(pin) => in_pack(tx, tenant, pin),
     }
-}
-
-/// Stores a former name, so that files which still have it find the object.
-pub(super) fn remember(tx: &mut Tx<'_>, tenant: TenantId, of: Renamed<'_>, name: &str) -> Done {
-    if !tx.supports(Feature::Version2)? {
-        return Ok(());
-    }
-    let key = of.key(tenant);
-    let mut names = tx.get::<FormerNames>(&key)?.unwrap_or_default();
-    if names.iter().all(|known| known != name) {
-        names.push(name.to_owned());
-        tx.put::<FormerNames>(&key, &names)?;
-    }
-    Ok(())
 }
 
 pub(super) fn connector(tx: &mut Tx<'_>, tenant: TenantId, id: ConnectorId, to: &str) -> Done {
@@ -132,7 +119,8 @@ fn in_table(tx: &mut Tx<'_>, table: Table, rename: &TableRename) -> Done {
         }
     }
     // Until then, the merge validates the queued commits again with the new version.
-    super::rebuilds::request(tx, table.tenant_id, table.id, "its names or types changed").map(drop)
+    super::rebuild_requests::request(tx, table.tenant_id, table.id, "its names or types changed")
+        .map(drop)
 }
 
 /// A transaction holds the name of its table, and also writes the child tables.

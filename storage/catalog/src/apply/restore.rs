@@ -4,7 +4,7 @@ use lakewright_proto::{CommitSeq, ErrorCode};
 use lakewright_storage::table::StreamCounts;
 
 use super::runs::new_shard;
-use super::tables::ensure_table;
+use super::table_definitions::ensure_table;
 use crate::command::{AdoptRun, Reply, Restored};
 use crate::keyspace::*;
 use crate::records::*;

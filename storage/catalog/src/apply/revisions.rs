@@ -5,10 +5,11 @@ use lakewright_storage::table::OutcomeCounts;
 use lakewright_storage::table::adapt::{is_lossless, preserves, source_of};
 use lakewright_storage::table::evolve::largest_id;
 
-use super::lifecycle::check_hold;
-use super::operations::{check_pack, find_table, table, withdraw};
-use super::rebuilds;
-use super::tables::{columns, pin_pack, table_by_id, touch};
+use super::holds::check_hold;
+use super::open_operations::{check_pack, find_table, table, withdraw};
+use super::packs::pin_pack;
+use super::tables::{columns, table_by_id, touch};
+use super::{rebuild_requests, rebuilds, stages};
 use crate::command::{OperationCommand, RebuildCommand, TableSpec};
 use crate::keyspace::*;
 use crate::reads::lake::children::{children_of, is_swapped_by};
@@ -60,14 +61,14 @@ pub(super) fn request(
     let table = check(tx, c, open, revision)?;
     // A restore withdraws records before its revision, which it runs as the rollback of an undo.
     let is_restore = open.failure.is_some() && open.operation.kind == OperationKind::Undo;
-    let may_keep_rows = !is_restore && rebuilds::may_keep_rows(tx, &table)?;
+    let may_keep_rows = !is_restore && rebuild_requests::may_keep_rows(tx, &table)?;
     request_rebuild(tx, open, &table, may_keep_rows)?;
     open.revision = Some(revision.clone());
     for child in children_of(tx, &table)? {
         if is_swapped_by(tx, &child, open)? {
             let may_keep_rows = may_keep_rows
                 && tx.supports(lakewright_proto::Feature::Version2)?
-                && rebuilds::may_keep_rows(tx, &child)?;
+                && rebuild_requests::may_keep_rows(tx, &child)?;
             request_rebuild(tx, open, &child, may_keep_rows)?;
         }
     }
@@ -83,7 +84,7 @@ fn request_rebuild(
     // An earlier request keeps its reason, so that it outlives a cancelled revision.
     let earlier = table.pending_rebuild.as_ref();
     let reason = earlier.map_or_else(|| reason(open), |earlier| earlier.reason.clone());
-    rebuilds::request_with(tx, table.tenant_id, table.id, &reason, may_keep_rows).map(drop)
+    rebuild_requests::request_with(tx, table.tenant_id, table.id, &reason, may_keep_rows).map(drop)
 }
 
 pub(super) fn cancel(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> Done {
@@ -97,7 +98,7 @@ pub(super) fn cancel(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOpera
         let other = table.pending_rebuild.take().filter(|request| !is_own(request));
         table.pending_rebuild =
             other.map(|request| RebuildRequest { requested_at: tx.now, ..request });
-        rebuilds::discard_stages(tx, table.id)?;
+        stages::discard_stages(tx, table.id)?;
         tx.put::<Tables>(&(c.tenant, Layer::Silver, table.name.clone()), &table)?;
     }
     Ok(())
@@ -234,7 +235,7 @@ pub(super) fn rebuild_other_readers(
     for (_, other) in tx.scan::<Tables>(&(table.tenant_id, Layer::Silver))? {
         let reads = other.streams.iter().any(|stream| streams.contains(stream));
         if reads && other.buckets > 0 && !swapped.contains(&other.id) {
-            rebuilds::request(tx, table.tenant_id, other.id, RECORDS_CHANGED)?;
+            rebuild_requests::request(tx, table.tenant_id, other.id, RECORDS_CHANGED)?;
         }
     }
     Ok(())

@@ -3,8 +3,8 @@
 use lakewright_proto::{ErrorCode, FileId, Layer, ShardEpoch, TableId};
 use sha2::{Digest, Sha256};
 
-use super::ingest::next_epoch;
-use super::silver::{apply_delta, fence};
+use super::deltas::{apply_delta, fence};
+use super::shard_epochs::next_epoch;
 use super::tables::{add_file, remove_file, table_by_id};
 use crate::command::{Reply, RewriteAppended, RewriteCommand, RewriteReceipt, RewriteSilver};
 use crate::keyspace::*;
@@ -104,7 +104,7 @@ fn appended(tx: &mut Tx<'_>, c: &RewriteAppended) -> Done {
         add_file(tx, &mut table, 0, output, range)?;
     }
     for id in &c.rebuild {
-        super::rebuilds::request(tx, table.tenant_id, *id, "records were erased")?;
+        super::rebuild_requests::request(tx, table.tenant_id, *id, "records were erased")?;
     }
     restart(tx, &table, |other| {
         other.pending_rebuild.is_some() && other.streams.iter().any(|s| streams.contains(s))

@@ -6,7 +6,7 @@ use lakewright_proto::{
 };
 use lakewright_storage::table::StreamCounts;
 
-use super::tables::ensure_table;
+use super::table_definitions::ensure_table;
 use crate::command::{Command, Reply};
 use crate::keyspace::*;
 use crate::records::*;
@@ -57,7 +57,7 @@ pub(super) fn start(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyEr
             return refuse(ErrorCode::NotFound, format!("connector {:?} was deleted", c.name));
         }
     }
-    super::operations::admit_run(tx, *tenant, *run)?;
+    super::open_operations::admit_run(tx, *tenant, *run)?;
     let open_key = (*tenant, *connector, scope.open_name(stream));
     if let (Some(open), None) = (tx.get::<OpenRuns>(&open_key)?, replay_of) {
         return refuse(
@@ -65,7 +65,7 @@ pub(super) fn start(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyEr
             format!("run {open} of {}/{stream} is still reading; wait for it or cancel it", c.name),
         );
     }
-    super::control::require_unused_id(tx.get::<Runs>(&(*tenant, *run))?.is_none(), "run", run)?;
+    super::unique_ids::require_unused_id(tx.get::<Runs>(&(*tenant, *run))?.is_none(), "run", run)?;
     if tx.need::<Tenants>(tenant, || "the run's tenant".into())?.status == Status::Suspended {
         return refuse(
             ErrorCode::PermissionDenied,
@@ -213,7 +213,7 @@ pub(super) fn finish(
         run.ended_at = Some(tx.now);
     }
     let open_key = (tenant, run.connector_id, run.open_name());
-    super::nodes::forget_read(tx, id)?;
+    super::claims::forget_read(tx, id)?;
     if tx.get::<OpenRuns>(&open_key)? == Some(id) {
         tx.remove::<OpenRuns>(&open_key);
     }
@@ -235,7 +235,7 @@ pub(super) fn set_wait_reason(
     why: Option<&Message>,
 ) -> Result<Reply, ApplyError> {
     let shard = tx.need::<Shards>(&id, || format!("shard {id}"))?;
-    super::ingest::fence(&shard, epoch)?;
+    super::shard_epochs::fence(&shard, epoch)?;
     let key = (shard.tenant_id, run);
     let Some(mut run) = tx.get::<Runs>(&key)?.filter(|r| !r.is_over()) else {
         return Ok(Reply::Done);
@@ -313,7 +313,7 @@ pub(super) fn note_unreadable(
     tenant: TenantId,
     connector: ConnectorId,
 ) -> Result<Reply, ApplyError> {
-    super::deleted::existing(tx, &(tenant, connector))?;
+    super::live_connectors::existing(tx, &(tenant, connector))?;
     let failure = StreamRead { succeeded_at: None, failed_at: Some(tx.now) };
     tx.put::<StreamReads>(&(tenant, connector, String::new()), &failure)?;
     Ok(Reply::Done)
@@ -346,7 +346,7 @@ pub(super) fn reset_stream(
     connector: ConnectorId,
     stream: &str,
 ) -> Result<Reply, ApplyError> {
-    super::deleted::existing(tx, &(tenant, connector))?;
+    super::live_connectors::existing(tx, &(tenant, connector))?;
     for scope in [RunScope::Incremental, RunScope::Backfill] {
         let Some(run) = tx.get::<OpenRuns>(&(tenant, connector, scope.open_name(stream)))? else {
             continue;
@@ -365,7 +365,7 @@ pub(super) fn reset_stream(
         shard.position_no += 1;
         shard.status = ShardStatus::Open;
         // Fence existing readers so that they cannot restore the old position.
-        shard.epoch = super::ingest::next_epoch(tx)?;
+        shard.epoch = super::shard_epochs::next_epoch(tx)?;
         tx.put::<Shards>(&id, &shard)?;
     }
     Ok(Reply::Done)

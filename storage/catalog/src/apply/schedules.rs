@@ -13,7 +13,7 @@ type Done = Result<Reply, ApplyError>;
 /// Sets or replaces a connector's schedule.
 pub(super) fn set(tx: &mut Tx<'_>, schedule: &Schedule) -> Done {
     let key = (schedule.tenant_id, schedule.connector_id);
-    super::deleted::existing(tx, &key)?;
+    super::live_connectors::existing(tx, &key)?;
     let new = Schedule { created_at: tx.now, ..schedule.clone() };
     tx.put::<Schedules>(&key, &new)?;
     Ok(Reply::Done)
@@ -69,8 +69,8 @@ pub(super) fn fail_start(
     id: RunId,
     error: &Message,
 ) -> Done {
-    super::deleted::existing(tx, &(tenant, connector))?;
-    super::control::require_unused_id(tx.get::<Runs>(&(tenant, id))?.is_none(), "run", &id)?;
+    super::live_connectors::existing(tx, &(tenant, connector))?;
+    super::unique_ids::require_unused_id(tx.get::<Runs>(&(tenant, id))?.is_none(), "run", &id)?;
     let mut cluster = tx.cluster()?;
     cluster.last_scan += 1;
     tx.put_cluster(&cluster)?;
@@ -108,7 +108,7 @@ pub(super) fn fail_start(
 /// Forgets that a source was unreadable, and ends the delay of a start that failed.
 pub(super) fn note_readable(tx: &mut Tx<'_>, tenant: TenantId, connector: ConnectorId) -> Done {
     let key = (tenant, connector);
-    super::deleted::existing(tx, &key)?;
+    super::live_connectors::existing(tx, &key)?;
     let whole_source = (tenant, connector, String::new());
     if tx.has::<StreamReads>(&whole_source)? {
         tx.remove::<StreamReads>(&whole_source);

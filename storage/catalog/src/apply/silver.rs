@@ -1,13 +1,12 @@
 //! Silver commits. Rows and watermark are committed atomically under the bucket's epoch.
 
-use lakewright_proto::{CommitSeq, ErrorCode, NodeId, ShardEpoch, TableId};
-use lakewright_storage::table::{OutcomeCounts, SilverDelta};
+use lakewright_proto::{CommitSeq, ErrorCode, NodeId, TableId};
+use lakewright_storage::table::OutcomeCounts;
 
-use super::ingest::next_epoch;
+use super::deltas::{add_changes, apply_delta, fence};
 use super::runs::settle;
-use super::tables::{
-    add_file, check_object, current_vector, end_vector, remove_file, table_by_id, touch,
-};
+use super::shard_epochs::next_epoch;
+use super::tables::{current_vector, table_by_id, touch};
 use crate::command::{CommitCompaction, CommitSilver, Reply};
 use crate::keyspace::*;
 use crate::reads::lake::damage::has_lost_records;
@@ -21,30 +20,12 @@ type Done = Result<Reply, ApplyError>;
 pub(super) fn claim_bucket(tx: &mut Tx<'_>, table: TableId, bucket: u32, node: NodeId) -> Done {
     let key = (table, bucket);
     let mut state = tx.need::<Buckets>(&key, || format!("bucket {bucket} of table {table}"))?;
-    super::nodes::may_claim(state.assigned, node, || format!("bucket {bucket} of table {table}"))?;
+    super::claims::may_claim(state.assigned, node, || format!("bucket {bucket} of table {table}"))?;
     let epoch = next_epoch(tx)?;
     state.owner = Some(node);
     state.epoch = epoch;
     tx.put::<Buckets>(&key, &state)?;
     Ok(Reply::Epoch(epoch))
-}
-
-pub(super) fn fence(
-    state: &Bucket,
-    table: &Table,
-    bucket: u32,
-    epoch: ShardEpoch,
-) -> Result<(), ApplyError> {
-    if state.epoch != epoch {
-        return refuse(
-            ErrorCode::Fenced,
-            format!(
-                "bucket {bucket} of {} is owned under epoch {}, not {epoch}: another owner has taken over",
-                table.name, state.epoch
-            ),
-        );
-    }
-    Ok(())
 }
 
 pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitSilver) -> Done {
@@ -167,83 +148,6 @@ pub(super) fn commit_compaction(tx: &mut Tx<'_>, c: &CommitCompaction) -> Done {
     table.rows = rows;
     touch(tx, table)?;
     Ok(Reply::Silver(tx.version))
-}
-
-/// Updates the bucket's files and returns the change in live rows.
-pub(super) fn apply_delta(
-    tx: &mut Tx<'_>,
-    table: &mut Table,
-    bucket: u32,
-    delta: &SilverDelta,
-    watermark: CommitSeq,
-) -> Result<i128, ApplyError> {
-    let mut moved = 0i128;
-    for file in &delta.added {
-        add_file(tx, table, bucket, file, FileRange::Watermark(watermark))?;
-        moved += i128::from(file.rows);
-    }
-    for vector in &delta.deletion_vectors {
-        let file =
-            tx.get::<Files>(&(table.id, bucket, vector.data_file))?.filter(|f| f.removed.is_none());
-        let Some(file) = file else {
-            return refuse(
-                ErrorCode::Conflict,
-                format!("the deletion vector {} is for a file that is not live", vector.path),
-            );
-        };
-        check_object(tx, table, &vector.path)?;
-        let old = end_vector(tx, table.id, bucket, vector.data_file)?;
-        let (version, rows, path) = old.map_or((0, 0, String::new()), |o| {
-            (o.vector.version, o.vector.cardinality, o.vector.path)
-        });
-        if vector.version <= version
-            || vector.path == path
-            || vector.cardinality < rows
-            || vector.cardinality > file.file.rows
-        {
-            return refuse(
-                ErrorCode::Conflict,
-                format!(
-                    "the deletion vector {} does not follow version {version} with {rows} rows; read the state again",
-                    vector.path
-                ),
-            );
-        }
-        moved -= i128::from(vector.cardinality - rows);
-        let entry =
-            DeletionVectorEntry { vector: vector.clone(), added: tx.version, removed: None };
-        tx.put::<DeletionVectors>(&(table.id, bucket, vector.data_file, vector.version), &entry)?;
-    }
-    for file in &delta.removed {
-        let entry = remove_file(tx, table, bucket, *file)?;
-        let vector = end_vector(tx, table.id, bucket, *file)?;
-        moved -=
-            i128::from(entry.file.rows) - vector.map_or(0, |v| i128::from(v.vector.cardinality));
-    }
-    super::index::replace_runs(tx, table, bucket, &delta.index_added, &delta.index_removed)?;
-    Ok(moved)
-}
-
-pub(super) fn add_changes(
-    tx: &mut Tx<'_>,
-    table: &Table,
-    delta: &SilverDelta,
-    to: CommitSeq,
-) -> Result<(), ApplyError> {
-    if delta.changes.is_empty() {
-        return Ok(());
-    }
-    let Some(id) = table.changes else {
-        return refuse(
-            ErrorCode::InvalidArgument,
-            format!("table {} has no change table", table.name),
-        );
-    };
-    let mut changes = table_by_id(tx, id)?;
-    for file in &delta.changes {
-        add_file(tx, &mut changes, 0, file, FileRange::Watermark(to))?;
-    }
-    touch(tx, changes)
 }
 
 /// Returns whether the records of a run that have no outcome after a commit are withdrawn.

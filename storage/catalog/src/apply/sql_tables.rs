@@ -1,14 +1,14 @@
-//! The records, rows and lineage of SQL tables.
+//! Commits the rows and lineage of SQL tables, together with their definitions.
 
-use lakewright_proto::{ErrorCode, Layer, TenantId};
+use lakewright_proto::{ErrorCode, Layer};
 
+use super::sql_records::{check, store};
+use super::view_builds::last_build;
 use super::{gold, isolation, limits, views};
 use crate::Rejection;
-use crate::command::{Command, CommitExtent, CommitTables, RecordChange, Reply, TableRows};
-use crate::keyspace::{
-    GoldBuilds, TableLineages, TableRecordVersions, TableRecords, Tables, Tenants,
-};
-use crate::records::{DeletedTable, GoldBuild, LineageRecord, RecordVersions, Table, TableRecord};
+use crate::command::{Command, CommitExtent, CommitTables, Reply, TableRows};
+use crate::keyspace::{TableLineages, Tables};
+use crate::records::{GoldBuild, LineageRecord};
 use crate::state::transaction::{ApplyError, Tx, refuse};
 use crate::state::view::Read as _;
 
@@ -35,11 +35,6 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitTables) -> Result<Reply, ApplyEr
     Ok(Reply::Done)
 }
 
-/// Returns the newest build of a table.
-pub(super) fn last_build(tx: &Tx<'_>, table: &Table) -> Result<Option<GoldBuild>, ApplyError> {
-    Ok(tx.scan::<GoldBuilds>(&table.id)?.pop().map(|(_, build)| build))
-}
-
 /// Stores a new lineage. The previous one stays for the queries that are being planned with it.
 fn store_lineage(tx: &mut Tx<'_>, TableRows { commit, lineage }: &TableRows) -> Done {
     let name = &commit.spec.name;
@@ -63,46 +58,4 @@ fn store_lineage(tx: &mut Tx<'_>, TableRows { commit, lineage }: &TableRows) -> 
     }
     let record = LineageRecord { content, created_at: tx.now };
     Ok(tx.put::<TableLineages>(key, &record)?)
-}
-
-/// Rejects a command that was derived from other definitions or rows than the current ones.
-pub(super) fn check(tx: &Tx<'_>, tenant: TenantId, change: Option<&RecordChange>) -> Done {
-    let current = tx.get::<TableRecordVersions>(&tenant)?.map(|versions| versions.definitions);
-    // This also rejects a command that still has the tables in its pack.
-    if current != change.and_then(|change| change.definitions) {
-        return Rejection::TablesChanged.refuse(&[]);
-    }
-    for (id, version) in change.iter().flat_map(|change| &change.expected) {
-        let record = tx.get::<TableRecords>(&(tenant, *id))?;
-        if record.is_none_or(|record| record.version != *version) {
-            return Rejection::TablesChanged.refuse(&[]);
-        }
-    }
-    Ok(())
-}
-
-pub(super) fn store(tx: &mut Tx<'_>, tenant: TenantId, change: &RecordChange) -> Done {
-    tx.need::<Tenants>(&tenant, || "the tenant".into())?;
-    for id in &change.removed {
-        tx.remove::<TableRecords>(&(tenant, *id));
-    }
-    for record in &change.stored {
-        let record = TableRecord { version: tx.version, ..record.clone() };
-        tx.put::<TableRecords>(&(tenant, record.id), &record)?;
-    }
-    let definitions = change.definitions.filter(|_| !change.redefines).unwrap_or(tx.version);
-    let versions = RecordVersions { any: tx.version, definitions };
-    Ok(tx.put::<TableRecordVersions>(&tenant, &versions)?)
-}
-
-/// Gives an undeleted table a record, unless its tenant's tables are still in the pack of views.
-pub(super) fn put_back(tx: &mut Tx<'_>, deleted: &DeletedTable) -> Done {
-    let (table, tenant) = (&deleted.table, deleted.table.tenant_id);
-    let Some(own) = &deleted.sql else { return Ok(()) };
-    if !tx.has::<TableRecordVersions>(&tenant)? {
-        return Ok(());
-    }
-    let (key, definition) = (table.name.clone(), own.definition.clone());
-    let stored = vec![TableRecord { id: table.id, key, definition, version: 0 }];
-    store(tx, tenant, &RecordChange { stored, redefines: true, ..RecordChange::default() })
 }

@@ -16,7 +16,7 @@ pub(super) fn note(
     key: &StreamKey,
     change: &StreamChange,
 ) -> Result<Reply, ApplyError> {
-    super::deleted::existing(tx, &(key.0, key.1))?;
+    super::live_connectors::existing(tx, &(key.0, key.1))?;
     let mut state = tx.get::<StreamStates>(key)?.unwrap_or_default();
     match change {
         StreamChange::Schema(schema) => (state.schema, state.mismatch) = (schema.clone(), None),

@@ -125,7 +125,7 @@ fn advance(
         return refuse(ErrorCode::Conflict, why);
     }
     // An erasure removes the files of deleted tables instead of rewriting them.
-    super::undelete::finalize(tx, tenant, |_| true)?;
+    super::deleted_records::finalize(tx, tenant, |_| true)?;
     let completed_at = (to == ErasureStep::Done).then_some(tx.now);
     save(tx, &SubjectErasure { step: to, waiting_for: None, completed_at, ..request })
 }
@@ -165,11 +165,17 @@ fn replace_day(tx: &mut Tx<'_>, tenant: TenantId, c: &ReplaceDay) -> Done {
         let why = format!("{}.{} was built concurrently", table.layer, table.name);
         return refuse(ErrorCode::Conflict, why);
     }
-    super::gold::retire(tx, &mut table, &c.build, &[])?;
+    super::mart_state::retire(tx, &mut table, &c.build, &[])?;
     let mut build = GoldBuild { files: Vec::new(), rows: 0, ..c.build.clone() };
-    super::gold::use_row_numbers(tx, &table, &c.build, c.file.as_slice())?;
+    super::mart_state::use_row_numbers(tx, &table, &c.build, c.file.as_slice())?;
     if let Some(file) = &c.file {
-        add_file(tx, &mut table, 0, file, FileRange::Watermark(super::gold::watermark(&build)))?;
+        add_file(
+            tx,
+            &mut table,
+            0,
+            file,
+            FileRange::Watermark(super::mart_state::watermark(&build)),
+        )?;
         (build.files, build.rows) = (vec![file.id], file.rows);
     }
     if let Some(refresh) = &mut build.refresh {

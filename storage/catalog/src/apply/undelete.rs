@@ -4,10 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_proto::{CommitSeq, ConnectorId, Feature, Layer, TableId, TenantId};
 
-use super::operations::{withdraw, withdraw_connector};
-use super::tables::{pin_pack, table_by_id};
+use super::open_operations::{withdraw, withdraw_connector};
+use super::packs::pin_pack;
+use super::tables::table_by_id;
 use crate::Rejection;
-use crate::command::{AlterTable, PackReturn, PackSwap, Reply, Revocation};
+use crate::command::{AlterTable, PackReturn, PackSwap, Reply};
 use crate::keyspace::*;
 use crate::reads::lake::deleted::{deleted_children, obstacle};
 use crate::reads::lake::lifecycle::shards_of;
@@ -169,70 +170,6 @@ fn return_rules(deleted: &DeletedTable, all: &mut AccessRules) {
     }
 }
 
-/// Removes a grantee from the saved rules.
-pub(super) fn forget_grantee(tx: &mut Tx<'_>, tenant: TenantId, gone: &Grantee) -> Done {
-    for (key, mut deleted) in tx.scan::<DeletedTables>(&tenant)? {
-        let mut policies =
-            deleted.rules.row_security.values().flat_map(|own| own.policies.values());
-        let may_restrict = |policy: &RowPolicy| match gone {
-            Grantee::Group(name) => {
-                policy.is_restrictive && policy.to.contains(gone)
-                    || policy.condition.contains(name.as_str())
-            }
-            _ => false,
-        };
-        // The group's members would otherwise read more rows than before.
-        if policies.any(may_restrict) {
-            for own in deleted.rules.row_security.values_mut() {
-                for policy in own.policies.values_mut() {
-                    let cause = "a group that the table's policies name was dropped";
-                    policy.binding = Some(PolicyBinding::Failed(cause.to_owned()));
-                }
-            }
-        }
-        deleted.rules.forget(gone);
-        deleted.presets.retain(|name| Grantee::Group(name.clone()) != *gone);
-        tx.put::<DeletedTables>(&key, &deleted)?;
-    }
-    Ok(())
-}
-
-pub(super) fn revoke(tx: &mut Tx<'_>, tenant: TenantId, revoked: &[Revocation]) -> Done {
-    revoked.iter().try_for_each(|revocation| match revocation {
-        Revocation::InSchema(grant) => revoke_in_schema(tx, tenant, grant),
-        Revocation::Group(group) => forget_grantee(tx, tenant, group),
-    })
-}
-
-fn revoke_in_schema(tx: &mut Tx<'_>, tenant: TenantId, grant: &Grant) -> Done {
-    for (key, mut deleted) in tx.scan::<DeletedTables>(&tenant)? {
-        if grant.on == Securable::Schema(deleted.address().0.to_owned()) {
-            let on = deleted.securable();
-            deleted.rules.entry(&grant.to, &on).retain(|own| !grant.privileges.contains(own));
-            tx.put::<DeletedTables>(&key, &deleted)?;
-        }
-    }
-    Ok(())
-}
-
-/// Makes the selected deletions final, with those of the tables that can only return with them.
-pub(super) fn finalize(
-    tx: &mut Tx<'_>,
-    tenant: TenantId,
-    selects: impl Fn(&DeletedTable) -> bool,
-) -> Done {
-    let all = tx.scan::<DeletedTables>(&tenant)?;
-    let head = |deleted: &DeletedTable| deleted.deleted_with.unwrap_or(deleted.table.id);
-    let selected = all.iter().map(|(_, deleted)| deleted).filter(|deleted| selects(deleted));
-    let heads: BTreeSet<TableId> = selected.map(head).collect();
-    for (key, deleted) in &all {
-        if heads.contains(&head(deleted)) {
-            tx.remove::<DeletedTables>(key);
-        }
-    }
-    Ok(())
-}
-
 pub(super) fn undelete(
     tx: &mut Tx<'_>,
     c: &AlterTable,
@@ -269,7 +206,7 @@ pub(super) fn undelete(
         }
         pin_pack(tx, tenant, new, tables)?;
         if is_sql_table {
-            super::views::retain_recent(tx, tenant, new)?;
+            super::packs::retain_recent(tx, tenant, new)?;
         }
     }
     Ok(Reply::Done)
@@ -285,7 +222,7 @@ fn return_storage(tx: &mut Tx<'_>, deleted: &DeletedTable) -> Done {
         put_back(tx, &Table { updated_at: deleted.table.updated_at, ..changes })?;
     }
     put_back(tx, &deleted.table)?;
-    super::sql_tables::put_back(tx, deleted)?;
+    super::sql_records::put_back(tx, deleted)?;
     match deleted.connector {
         Some(connector) => return_connector(tx, deleted, connector),
         None => Ok(()),
@@ -333,7 +270,7 @@ fn resume(tx: &mut Tx<'_>, deleted: &DeletedTable) -> Done {
     if deleted.was_pinned && in_effect(tx, table)? != deleted.records {
         bucket.watermark = CommitSeq(tx.cluster()?.last_commit_seq);
         let reason = "its records changed while it was deleted";
-        super::rebuilds::request(tx, table.tenant_id, table.id, reason)?;
+        super::rebuild_requests::request(tx, table.tenant_id, table.id, reason)?;
     }
     Ok(tx.put::<Buckets>(&key, &bucket)?)
 }

@@ -43,7 +43,7 @@ fn count(tx: &mut Tx<'_>, key: &(TenantId, u32, FileId), counts: &AccessCounts) 
     tally.version = tx.version;
     let first = (tenant, 0, FileId(Uuid::nil()));
     for (old, period) in tx.between::<AccessPeriods>(&first, key, PRUNE_BATCH)? {
-        if period.counted_at < tx.now - KEEP && !super::clock::is_in_doubt(tx)? {
+        if period.counted_at < tx.now - KEEP && !super::clock_trust::is_in_doubt(tx)? {
             tally.known_since = tally.known_since.max(period.counted_at);
             tx.remove::<AccessPeriods>(&old);
         }

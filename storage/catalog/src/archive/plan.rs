@@ -17,7 +17,8 @@ use crate::records::{ClockJump, TableEvent};
 use crate::state::archive::files::{MAX_WEIGHT, encode, weight};
 use crate::state::archive::read::first_file;
 use crate::state::archive::spaces;
-use crate::state::store::{CatalogStore, Pair};
+use crate::state::pairs::Pair;
+use crate::state::store::CatalogStore;
 use crate::{Read as _, View, run_deletion_blocker};
 
 /// The most records that one command moves or purges, which bounds the work of `apply`.

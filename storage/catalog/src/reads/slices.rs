@@ -7,7 +7,7 @@ use lakewright_storage::error::Result;
 use crate::codec::{KeyPart, below, end_of};
 use crate::keyspace::{KeySpace, Tenants, prefix_key};
 use crate::propose::Catalog;
-use crate::state::store::Pair;
+use crate::state::pairs::Pair;
 use crate::state::view::{Read as _, View};
 
 /// Pairs read per view.

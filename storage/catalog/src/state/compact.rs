@@ -6,8 +6,8 @@ use std::sync::atomic::Ordering;
 
 use lakewright_storage::error::{Result, StorageError};
 
-use super::database::{self, Database};
-use super::store::{CatalogStore, sled_error};
+use super::database::{self, Database, sled_error};
+use super::store::CatalogStore;
 
 /// Log entries between checks of the file's size.
 const INTERVAL: u64 = 1_024;

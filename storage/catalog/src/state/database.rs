@@ -6,9 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use lakewright_storage::error::Result;
-
-use super::store::sled_error;
+use lakewright_storage::error::{Result, StorageError};
 
 /// An open database. A reader keeps it until it has finished iterating.
 pub(crate) struct Database {
@@ -109,5 +107,12 @@ fn wait_for_unlock(path: &Path) {
     while matches!(file.try_lock(), Err(fs::TryLockError::WouldBlock)) && Instant::now() < deadline
     {
         std::thread::sleep(Duration::from_millis(10));
+    }
+}
+
+pub(crate) fn sled_error(e: sled::Error) -> StorageError {
+    match e {
+        sled::Error::Io(e) => StorageError::io("the catalog state", e),
+        e => StorageError::corrupt("the catalog state", e.to_string()),
     }
 }

@@ -11,7 +11,8 @@ use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::error::Result;
 use parking_lot::{Mutex, MutexGuard, RwLock, RwLockReadGuard};
 
-use super::store::{CLOCK_KEY, CatalogStore, Change, PIECES, Pair};
+use super::pairs::{CLOCK_KEY, Change, Pair};
+use super::store::{CatalogStore, PIECES};
 use super::view::View;
 use crate::codec::below;
 

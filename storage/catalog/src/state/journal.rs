@@ -12,8 +12,9 @@ use lakewright_storage::error::Result;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
+use super::pairs::Change;
 use crate::records::bytes;
-use crate::state::store::{CatalogStore, Change};
+use crate::state::store::CatalogStore;
 
 /// The memory for entries. If one is evicted before it is stored, the node writes a backup.
 const TAIL_BYTES: usize = 16 << 20;

@@ -3,8 +3,10 @@
 use lakewright_storage::error::{Result, StorageError};
 use sled::IVec;
 
+use super::database::sled_error;
 use super::packed_commits::{has_pages, merged};
-use super::store::{CatalogStore, IN_PIECES, Pair, WHOLE, piece_key, pieces_of, sled_error};
+use super::pairs::Pair;
+use super::store::{CatalogStore, IN_PIECES, WHOLE, piece_key, pieces_of};
 
 impl CatalogStore {
     pub(crate) fn physical(&self, key: &[u8]) -> Result<Option<IVec>> {

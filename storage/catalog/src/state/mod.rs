@@ -11,6 +11,7 @@ pub mod journal;
 mod logical;
 pub(crate) mod open;
 pub(crate) mod packed_commits;
+pub(crate) mod pairs;
 pub(crate) mod read_cache;
 pub(crate) mod store;
 pub(crate) mod tenant_changes;

@@ -9,8 +9,8 @@ use std::path::Path;
 use lakewright_storage::error::{Result, StorageError};
 
 use super::checksum::Checksum;
-use super::database::{self, Database};
-use super::store::{APPLIED_KEY, sled_error};
+use super::database::{self, Database, sled_error};
+use super::pairs::APPLIED_KEY;
 
 const CLEAN_MARKER: &str = "CLEAN";
 const MARKER_TEXT: &str = "lakewright catalog state 2";

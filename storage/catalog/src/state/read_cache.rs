@@ -63,7 +63,7 @@ mod tests {
     use std::cell::Cell;
 
     use super::*;
-    use crate::state::store::CLOCK_KEY;
+    use crate::state::pairs::CLOCK_KEY;
     use crate::state::store::encode_clock;
 
     #[test]

@@ -17,11 +17,12 @@ use tokio::sync::watch;
 use super::archive::files::Archive;
 use super::checksum::Checksum;
 use super::copy::export::Export;
-use super::database::Database;
+use super::database::{Database, sled_error};
 use super::digests::{Digest, Digests};
 use super::hold::{Hold, Saved};
 use super::open::{self, Opened};
 use super::packed_commits::page_cache::PageCache;
+use super::pairs::{APPLIED_KEY, CLOCK_KEY, Change, MEMBERSHIP_KEY, Pair};
 use super::tenant_changes::TenantChanges;
 use super::view::View;
 
@@ -32,13 +33,6 @@ pub(super) const PIECES: u8 = 0xf0;
 /// Physical values start with one of these.
 pub(super) const WHOLE: u8 = 0;
 pub(super) const IN_PIECES: u8 = 1;
-
-/// Key of the last applied Raft log ID, outside the typed key spaces.
-pub const APPLIED_KEY: &[u8] = &[0x01, 1];
-/// The membership last applied.
-pub const MEMBERSHIP_KEY: &[u8] = &[0x01, 2];
-/// Catalog time and version: two u64, big endian.
-pub const CLOCK_KEY: &[u8] = &[0x01, 3];
 
 /// The catalog's cache budget in bytes.
 pub const CACHE_BYTES: u64 = 32 << 20;
@@ -81,11 +75,6 @@ pub struct Exported {
     /// The last applied membership.
     pub membership: Option<Vec<u8>>,
 }
-
-/// A physical pair.
-pub(crate) type Pair = (Vec<u8>, Vec<u8>);
-/// A changed physical key: its new value, or none.
-pub(crate) type Change = (Vec<u8>, Option<Vec<u8>>);
 
 impl CatalogStore {
     /// Opens the state in `dir` and returns whether it is trusted. An untrusted state is empty and
@@ -392,13 +381,6 @@ pub(crate) fn decode_clock(bytes: &[u8]) -> Result<(i64, u64)> {
             Ok((i64::from_be_bytes(*time), version))
         }
         _ => Err(StorageError::corrupt("the catalog's clock", "it is not 16 bytes")),
-    }
-}
-
-pub(crate) fn sled_error(e: sled::Error) -> StorageError {
-    match e {
-        sled::Error::Io(e) => StorageError::io("the catalog state", e),
-        e => StorageError::corrupt("the catalog state", e.to_string()),
     }
 }
 

@@ -6,9 +6,8 @@ use lakewright_proto::{CommandId, Error, ErrorCode};
 use lakewright_storage::error::Result;
 
 use super::packed_commits::has_pages;
-use super::store::{
-    CLOCK_KEY, CatalogStore, Change, encode_clock, piece_key, pieces_of, put_changes,
-};
+use super::pairs::{CLOCK_KEY, Change};
+use super::store::{CatalogStore, encode_clock, piece_key, pieces_of, put_changes};
 use super::view::Read;
 use crate::keyspace::{AnswerExpiry, KeySpace};
 use crate::records::ClusterRecord;

@@ -8,9 +8,9 @@ use lakewright_storage::error::Result;
 use super::archive::spaces::is_archived;
 use super::hold::Hold;
 use super::packed_commits::merged;
-use super::store::{CatalogStore, Pair};
-use crate::codec::KeyPart;
-use crate::codec::end_of;
+use super::pairs::Pair;
+use super::store::CatalogStore;
+use crate::codec::{KeyPart, end_of};
 use crate::keyspace::{KeySpace, PastRuns, Runs, prefix_key};
 use crate::records::Run;
 

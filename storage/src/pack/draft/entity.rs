@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 use serde_yaml_ng::Mapping;
 
 use super::settings::{ColumnDraft, Key, Lookup, Only, Operation, Rule, Version};
-use crate::pack::key::KeyOrigin;
+use crate::pack::decisions::{Decisions, KeyOrigin, TypeOrigin};
 use crate::pack::load::raw::Missing;
-use crate::pack::origin::{Decisions, Follows, RawOrigin, TypeOrigin, is_default};
+use crate::pack::origin::{Follows, RawOrigin, is_default};
 use crate::pack::path::Path;
 
 /// An entity. A child has no streams, key or version, which it takes from its parent.

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_yaml_ng::Mapping;
 
+use crate::pack::decisions::TypeOrigin;
 use crate::pack::entity::OnError;
-use crate::pack::origin::{TypeOrigin, is_default};
+use crate::pack::origin::is_default;
 
 /// A column. Its path is written before its type, so that its layout states no decision.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, Serialize)]

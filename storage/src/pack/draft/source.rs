@@ -6,11 +6,11 @@ use serde_yaml_ng::{Mapping, Value};
 
 use super::entity::EntityDraft;
 use super::merge::merge;
+use crate::pack::decisions::{Decisions, KeyOrigin, TypeOrigin};
 use crate::pack::edit::edit;
-use crate::pack::key::KeyOrigin;
 use crate::pack::load::lines::Lines;
 use crate::pack::origin::comments::without_decision;
-use crate::pack::origin::{Decisions, TypeOrigin, checksum, is_recorded};
+use crate::pack::origin::{checksum, is_recorded};
 
 /// The top level of the file.
 #[derive(Deserialize)]

@@ -11,7 +11,7 @@ use chrono::{
 };
 use chrono_tz::Tz;
 
-use super::entity::FieldType;
+use super::types::FieldType;
 
 /// A parser for values in a custom format.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,10 +1,11 @@
 //! Parses and validates a pack, reporting every error with its file and line.
 
+mod children;
 pub(crate) mod lines;
 mod nesting;
 pub(crate) mod raw;
 
-use std::fmt;
+use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
 
 use serde::de::DeserializeOwned;
@@ -12,15 +13,17 @@ use serde_yaml_ng::Value;
 use sha2::{Digest, Sha256};
 
 use super::adaptation::{ADAPTATION, Adaptation};
+use super::decisions::Decisions;
+use super::entity::List;
 use super::entity::*;
-use super::key::{KEY_REPAIRS, KeyDetails, KeyRepair};
-use super::lists::{List, link_parents};
+use super::fault::{PackFault, PackFaults};
+use super::key_details::{KEY_REPAIRS, KeyDetails, KeyRepair};
+use super::lists::link_parents;
 use super::marts::{self, Mart};
-use super::origin::Decisions;
 use super::path::Path;
-use super::platinum::{self, SearchIndex};
-use super::rates;
+use super::search_index::SearchIndex;
 use super::settings::{EMBEDDING_MODEL, SETTINGS, Setting, Settings};
+use super::{platinum, rates};
 use crate::cache::Cache;
 use crate::paths::is_name_letter;
 use lines::{HEAD, Lines};
@@ -28,31 +31,6 @@ use raw::{Missing, RawEntity, RawField, RawPack, RawRule};
 
 /// The file that every pack has.
 const ENTITIES: &str = "entities.yaml";
-
-/// An error in a pack.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PackFault {
-    /// The file.
-    pub file: String,
-    /// The 1-based line, or 0 for the whole file.
-    pub line: u32,
-    /// The error message.
-    pub message: String,
-}
-
-/// All errors in a pack. Never empty.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PackFaults(pub Vec<PackFault>);
-
-impl fmt::Display for PackFaults {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let n = self.0.len();
-        write!(f, "{n} error{}", if n == 1 { "" } else { "s" })?;
-        self.0.iter().try_for_each(|p| write!(f, "\n  {}:{}: {}", p.file, p.line, p.message))
-    }
-}
-
-impl std::error::Error for PackFaults {}
 
 /// A validated pack version.
 #[derive(Clone, Debug)]
@@ -220,6 +198,17 @@ impl Pack {
     /// Returns the entities that are not children.
     pub fn roots(&self) -> impl Iterator<Item = &Entity> {
         self.entities.iter().filter(|e| e.list.is_none())
+    }
+
+    /// Returns the rates in a pack's files by currency and day, without reading the rest of the
+    /// pack. The catalog stores the result, so it must be the same in every release.
+    pub fn rates_in(files: &[(String, Vec<u8>)]) -> BTreeMap<(String, i32), i128> {
+        rates::in_files(files)
+    }
+
+    /// Returns the pack's rates by currency and day.
+    pub fn rates_by_day(&self) -> BTreeMap<(String, i32), i128> {
+        rates::by_day(self.rates())
     }
 }
 

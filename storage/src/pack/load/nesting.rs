@@ -1,7 +1,7 @@
 //! Refuses deeply nested brackets before a YAML file is parsed. The parser applies its own limit
 //! only after scanning the whole file, which takes time quadratic in their depth.
 
-use super::{PackFault, PackFaults};
+use crate::pack::fault::{PackFault, PackFaults};
 
 /// Far above the parser's limit of 128, because brackets in strings and comments count too.
 const MAX_OPEN_BRACKETS: usize = 1_024;

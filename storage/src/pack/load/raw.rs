@@ -6,7 +6,8 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_yaml_ng::Value;
 
-use crate::pack::origin::{RawOrigin, TypeOrigin};
+use crate::pack::decisions::TypeOrigin;
+use crate::pack::origin::RawOrigin;
 use crate::pack::rates::RawRates;
 use crate::pack::settings::Setting;
 

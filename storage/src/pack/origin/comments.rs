@@ -5,7 +5,8 @@ use std::collections::HashMap;
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::{Decisions, KeyOrigin, TypeOrigin};
+use super::KeyOrigin;
+use crate::pack::decisions::{Decisions, TypeOrigin};
 
 const FOLLOWS: &str = "# Follows the source's schema until edited:";
 const DECLARED_KEY: &str = "# The key is declared.";

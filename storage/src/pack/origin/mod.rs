@@ -7,9 +7,8 @@ use serde::{Deserialize, Serialize};
 use serde_yaml_ng::Value;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::decisions::{Decisions, KeyOrigin, Nested, TypeOrigin};
 use super::entity::{Entity, FieldSource};
-use super::key::KeyOrigin;
-use super::lists::Nested;
 use super::path::Path;
 use comments::Comments;
 
@@ -22,21 +21,6 @@ const MAPPING: [&str; 7] = ["streams", "key", "version", "known", "only", "opera
 const ANNOTATIONS: [&str; 5] = ["description", "pii", "personal", "references", "origin"];
 /// The settings of a column that record a decision.
 const RECORDED: [&str; 4] = ["origin", "aliases", "unit", "dates"];
-
-/// Who chose a column's type.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub enum TypeOrigin {
-    /// The author of the pack. A load does not change the column.
-    #[default]
-    Written,
-    /// Inference, which may widen the type or infer it again.
-    Inferred,
-    /// The user. The type widens rather than lose a value.
-    Declared,
-    /// The user, who accepted null for the values that do not fit.
-    Fixed,
-}
 
 /// Whether an entity follows its source's schema.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -72,23 +56,6 @@ pub struct RawOrigin {
 /// Returns whether a setting need not be written.
 pub(super) fn is_default<T: Default + PartialEq>(setting: &T) -> bool {
     *setting == T::default()
-}
-
-/// The decisions about one entity.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Decisions {
-    /// Whether inference wrote the entity, even if it was edited since.
-    pub is_inferred: bool,
-    /// Whether connectors adapt it to their source.
-    pub follows: bool,
-    /// Who chose the key.
-    pub key: KeyOrigin,
-    /// Whether the key is a placeholder for the connector's `row_keys`.
-    pub is_positional: bool,
-    /// What inference makes of objects and lists.
-    pub nested: Nested,
-    /// Who chose the type of each column.
-    pub(super) types: Vec<TypeOrigin>,
 }
 
 fn list(value: &Value) -> &[Value] {

@@ -4,9 +4,9 @@ use arrow_schema::{DataType, Field, Schema};
 use lakewright_proto::Layer;
 use serde::Deserialize;
 
-use super::SearchIndex;
 use crate::pack::entity::Entity;
 use crate::pack::marts::{Mart, debounce};
+use crate::pack::search_index::{Clustering, SearchIndex};
 
 /// The columns of a table of clusters.
 const COLUMNS: [(&str, &str); 6] = [
@@ -17,17 +17,6 @@ const COLUMNS: [(&str, &str); 6] = [
     ("rank", "the member's rank in its cluster; 1 is the most typical"),
     ("similarity", "the cosine similarity between the member and its cluster's centroid"),
 ];
-
-/// Clustering parameters.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Clustering {
-    /// The index that supplies the text, or embeddings if it has a model.
-    pub index: SearchIndex,
-    /// The maximum number of clusters.
-    pub count: usize,
-    /// The random seed for the initial clusters.
-    pub seed: u64,
-}
 
 impl Clustering {
     /// Returns the columns of a table of clusters.

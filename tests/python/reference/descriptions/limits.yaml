@@ -102,7 +102,7 @@ Views:
   storage/query/src/planning/views.rs:
     Nesting of views: <MAX_VIEW_DEPTH>
     Plan nodes of an expanded view: <MAX_VIEW_NODES>
-  storage/catalog/src/apply/views.rs:
+  storage/catalog/src/apply/packs.rs:
     Versions of a tenant's views: The latest <KEPT_VERSIONS>
 PostgreSQL protocol:
   flight/postgres/src/transport.rs:

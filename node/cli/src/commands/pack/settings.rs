@@ -8,7 +8,6 @@ use serde_json::{Value, json};
 
 use crate::Context;
 use crate::client::explain;
-use crate::commands::model;
 
 async fn configure(
     ctx: &Context,
@@ -41,7 +40,11 @@ pub(super) async fn set(ctx: &Context, pack: &str, assignments: &[String]) -> Re
 }
 
 /// Gives an embedding model to the search indexes of the pinned built-in packs.
-pub(crate) async fn enable_model(ctx: &Context, model: &str) -> Result<(), Error> {
+/// `ensure_model` stores it and returns its name. It runs only if a pack can use the model.
+pub(crate) async fn enable_model(
+    ctx: &Context,
+    ensure_model: impl Future<Output = Result<String, Error>>,
+) -> Result<(), Error> {
     let mut packs = Vec::new();
     for (name, _) in BUILTIN {
         match configure(ctx, name, &[]).await {
@@ -58,7 +61,7 @@ pub(crate) async fn enable_model(ctx: &Context, model: &str) -> Result<(), Error
              load aws-partner --pin`",
         ));
     }
-    let name = model::ensure(ctx, model).await?;
+    let name = ensure_model.await?;
     for pack in &packs {
         configure(ctx, pack, &[format!("{EMBEDDING_MODEL}={name}")]).await?;
     }

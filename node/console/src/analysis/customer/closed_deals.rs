@@ -1,6 +1,7 @@
 //! Dates won and lost opportunities by their launch or loss, which only the pipeline mart knows.
 
-use super::events::{Event, OPPORTUNITY, any_of};
+use super::events::{Event, OPPORTUNITY};
+use super::queries::any_of;
 use crate::analysis::opportunity::ID;
 use crate::analysis::result::{MAX_ROWS, ResultSet, select};
 use crate::web::{Context, Result};

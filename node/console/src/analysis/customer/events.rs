@@ -3,11 +3,8 @@
 use std::collections::BTreeSet;
 
 use chrono::NaiveDate;
-use lakewright_api::admin as pb;
-use lakewright_proto::quote::literal;
 
 use super::invoice;
-use crate::analysis::catalog::{self, qualified};
 use crate::analysis::look::Look;
 use crate::analysis::opportunity;
 use crate::analysis::result::passport::HIDDEN;
@@ -101,15 +98,6 @@ impl Event {
     }
 }
 
-/// Returns the qualified names of the stored tables that the user may read.
-pub(super) async fn readable(cx: &Context) -> Result<BTreeSet<String>> {
-    let (gold, silver) = (
-        catalog::tables(cx, pb::Layer::Gold).await?,
-        catalog::tables(cx, pb::Layer::Silver).await?,
-    );
-    Ok(gold.iter().chain(&silver).map(qualified).collect())
-}
-
 impl Source {
     pub fn is_among(&self, readable: &BTreeSet<String>) -> bool {
         self.tables.iter().all(|table| readable.contains(*table))
@@ -123,9 +111,4 @@ impl Source {
         );
         select(cx, &sql, MAX_ROWS).await
     }
-}
-
-/// Returns the SQL condition that a column has one of some values.
-pub(super) fn any_of<'a>(column: &str, values: impl IntoIterator<Item = &'a str>) -> String {
-    format!("{column} IN ({})", Vec::from_iter(values.into_iter().map(literal)).join(", "))
 }

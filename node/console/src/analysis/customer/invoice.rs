@@ -10,9 +10,9 @@ use chrono::NaiveDate;
 use lakewright_proto::quote::literal;
 
 use super::directory::href;
-use super::events::{any_of, readable};
 use super::open_invoices;
 use super::parts::Parts;
+use super::queries::{any_of, readable};
 use crate::analysis::look::{DASH, HIDDEN, Look};
 use crate::analysis::result::grid::grain_link;
 use crate::analysis::result::{MAX_ROWS, ResultSet, Row, select};

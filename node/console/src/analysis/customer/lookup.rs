@@ -1,7 +1,7 @@
 //! Finds customers, invoices, offers and opportunities by name or ID, with the user's rights.
 
 use super::directory::{Directory, containing, href};
-use super::events::readable;
+use super::queries::readable;
 use super::{invoice, offer};
 use crate::analysis::result::{Row, in_place, select};
 use crate::web::{Context, Result, url};

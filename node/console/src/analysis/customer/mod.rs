@@ -10,6 +10,7 @@ pub(super) mod movers;
 pub(super) mod offer;
 mod open_invoices;
 mod parts;
+mod queries;
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -18,13 +19,14 @@ use askama::Template;
 use lakewright_metrics::question::Question;
 
 use self::directory::{Directory, containing};
-use self::events::{Event, INVOICE, SOURCES, any_of, readable};
+use self::events::{Event, INVOICE, SOURCES};
 use self::parts::Parts;
 use super::ask::{answer, bind};
 use super::look::Look;
 use super::result::select;
 use super::{Link, explore, page};
 use crate::web::{Context, Error, Response, Result};
+use queries::{any_of, readable};
 
 /// The dimensions that select a customer, which are also parameters of the page.
 const DIMENSIONS: [&str; 2] = [directory::ID, "customer_name"];

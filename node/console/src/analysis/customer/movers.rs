@@ -8,7 +8,8 @@ use lakewright_metrics::question::{Bound, Period};
 use lakewright_proto::Action;
 use serde_json::Value;
 
-use super::events::{CONTRACTS, Event, any_of, readable};
+use super::events::{CONTRACTS, Event};
+use super::queries::{any_of, readable};
 use super::{DIMENSIONS, REVENUE};
 use crate::analysis::result::in_place;
 use crate::web::{Context, Result, fmt, url};

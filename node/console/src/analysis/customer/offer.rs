@@ -4,7 +4,7 @@ use askama::Template;
 use chrono::NaiveDate;
 
 use super::directory::{Directory, ID, href};
-use super::events::{any_of, readable};
+use super::queries::{any_of, readable};
 use crate::analysis::look::{DASH, Look};
 use crate::analysis::page;
 use crate::analysis::result::passport::{HIDDEN, Passport};

@@ -22,7 +22,8 @@ use tokio::runtime::{Builder, Handle, Runtime, RuntimeFlavor};
 
 use super::spaces;
 use crate::records::archive::{ArchiveFile, path};
-use crate::state::store::{CatalogStore, Pair};
+use crate::state::pairs::Pair;
+use crate::state::store::CatalogStore;
 
 /// The weight up to which files are combined. Tests use small files so that reads span several.
 pub(crate) const MAX_WEIGHT: usize = if cfg!(test) { 4 << 10 } else { 4 << 20 };

@@ -8,7 +8,7 @@ use super::spaces;
 use crate::codec::{below, end_of};
 use crate::keyspace::{ArchiveFiles, KeySpace, StaleRecords};
 use crate::records::archive::{ArchiveFile, RawKey};
-use crate::state::store::Pair;
+use crate::state::pairs::Pair;
 use crate::{Read, View};
 
 /// Returns the first file whose range overlaps `[from, to]`.

@@ -9,7 +9,7 @@ use crate::codec::encode_value;
 use crate::keyspace::times::Times;
 use crate::keyspace::*;
 use crate::records::RunStatus;
-use crate::state::store::Pair;
+use crate::state::pairs::Pair;
 
 /// Returns the length of the key prefix that identifies a group, if the space is archived.
 pub(crate) fn group_length(space: u8) -> Option<usize> {

@@ -6,7 +6,8 @@ use lakewright_storage::error::{Result, StorageError};
 
 use crate::keyspace::{Cluster, KeySpace as _};
 use crate::records::ClusterRecord;
-use crate::state::store::{CLOCK_KEY, CatalogStore, Exported, Pair, decode_clock, whole};
+use crate::state::pairs::{CLOCK_KEY, Pair};
+use crate::state::store::{CatalogStore, Exported, decode_clock, whole};
 
 /// `LWCS`, then the stream's format.
 const MAGIC: &[u8; 5] = b"LWCS\x01";

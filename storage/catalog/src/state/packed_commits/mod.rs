@@ -9,7 +9,8 @@ use std::sync::Arc;
 
 use lakewright_storage::error::{Result, StorageError};
 
-use super::store::{CatalogStore, Pair, piece_key, pieces_of, put_changes};
+use super::pairs::Pair;
+use super::store::{CatalogStore, piece_key, pieces_of, put_changes};
 use crate::keyspace::{BronzeCommits, KeySpace, LookupCommits, Offsets, SilverCommits};
 use page_cache::Page;
 

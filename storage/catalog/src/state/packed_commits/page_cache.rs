@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 
-use crate::state::store::Pair;
+use crate::state::pairs::Pair;
 
 /// Maximum cached pages, tens of KiB each.
 const OPEN: usize = 256;
