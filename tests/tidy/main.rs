@@ -3,6 +3,7 @@
 
 mod commands;
 mod crates;
+mod cycles;
 mod layout;
 mod query;
 mod toolchain;
@@ -300,5 +301,5 @@ fn the_container_recipe_matches_the_workspace() {
     ports.sort_unstable();
     assert_eq!(lines("EXPOSE "), [ports.join(" ")]);
     let rust = workspace["workspace"]["package"]["rust-version"].as_str().unwrap().to_owned();
-    assert!(lines("FROM ")[0].contains(&format!("rust:{rust}-")), "the Rust versions differ");
+    assert!(lines("FROM ")[0].contains(&format!("rust:{rust}.")), "the Rust versions differ");
 }
