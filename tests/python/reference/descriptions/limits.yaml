@@ -35,7 +35,7 @@ Metric history:
   storage/catalog/src/records/history.rs:
     Closings per tenant: <MAX>
     Figures per closing: <MAX_FIGURES>
-  node/admin/src/data/metrics/compare.rs:
+  node/admin/src/answers/compare.rs:
     Contributors in `metric compare`: <MAX_CONTRIBUTORS>
   node/admin/src/data/metrics/why.rs:
     Rows per part in `metric why`: <MAX_ROWS>
