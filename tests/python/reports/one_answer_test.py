@@ -136,7 +136,9 @@ def test_comparisons_and_margins_have_the_closed_total(closed: Closed) -> None:
     assert find("<dd>.*?</dd>", page)[:3] == ["$7.00", f"${total}", "+$133.10"]
     assert "January 2025: +$133.10" in page and "+$633.10" not in page
     pivot = ok(browser.get(f"{JANUARY}&split=buyer"))
-    assert rows(pivot)[0][-1] == f"${total}" and pivot.count(CLOSED) == 1
+    cells = find("<td.*?</td>", pivot)
+    assert cells[:4] == ["Jan 2025", "$540.00", "$100.10", f"${total}"]
+    assert pivot.count(CLOSED) == 1
 
     report = shop.save({"title": "Digest", "period": "2025-01", "blocks": [REVENUE]})
     shop.run("report", "watch", report, "--webhook=team")

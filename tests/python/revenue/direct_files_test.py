@@ -65,7 +65,7 @@ def test_the_format_of_a_cell_names_its_currency(seller: Node) -> None:
     def load_workbook(currency: str | None) -> str:
         workbook = openpyxl.Workbook()
         workbook.active.append(HEADER.split(","))
-        for row, amount in enumerate((1200.5, -12.125), start=2):
+        for row, amount in enumerate((1200.5, -12.25), start=2):
             workbook.active.append([f"W-{row}", "acme", date(2026, 1, 31), amount, currency])
             workbook.active.cell(row, 4).number_format = "#,##0.00\\ [$€-407]"
         workbook.save(file := seller.dir / "sales.xlsx")
