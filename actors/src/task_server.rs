@@ -29,8 +29,8 @@ pub fn serve(services: Arc<Services>, received: Messages) -> Messages {
 async fn run(services: Arc<Services>, mut call: Call) -> Result<(), WorkError> {
     let Header { tenant, catalog_version, compresses, task } = call.receive().await?;
     call.compresses = compresses;
-    let (own, own_splits) =
-        (Arc::clone(&services), services.tasks.own_splits.load(Ordering::Relaxed));
+    let own = Arc::clone(&services);
+    let own_splits = services.tasks.own_splits.load(Ordering::Relaxed);
     let is_busy = own_splits >= services.options.splits_per_node;
     let work: BoxFuture<'static, Result<(), WorkError>> = match task {
         // A node that is stopping needs these answered to finish its own merges.

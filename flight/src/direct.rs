@@ -84,7 +84,8 @@ impl SqlService {
         user: Option<&str>,
         token: &str,
     ) -> Result<SqlSession, Error> {
-        let (service, protocol) = (Arc::clone(&self.state), client.protocol);
+        let service = Arc::clone(&self.state);
+        let protocol = client.protocol;
         let mut who = service.auth.login(protocol, user, token)?;
         who.client = Client { token: who.client.token, ..client };
         Ok(SqlSession::new(service, Some(token.to_owned()), Caller::new(who, Arc::default())))

@@ -177,7 +177,8 @@ async fn commits(
     let forwarder = Forwarder::new(peers);
     let started = Instant::now();
     let callers = (0..at_once).map(|caller| {
-        let (forwarder, address) = (Arc::clone(&forwarder), address.to_owned());
+        let forwarder = Arc::clone(&forwarder);
+        let address = address.to_owned();
         tokio::spawn(async move {
             let mut took = Vec::new();
             while started.elapsed() < within {

@@ -20,7 +20,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     for file in &admin.file {
         let methods = Vec::from_iter(file.service.iter().flat_map(|service| &service.method));
         for message in &file.message_type {
-            let (name, suffix) = (message.name(), format!(".{}", message.name()));
+            let name = message.name();
+            let suffix = format!(".{}", message.name());
             if !methods.iter().any(|method| method.input_type().ends_with(&suffix)) {
                 continue;
             }

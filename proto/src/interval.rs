@@ -119,14 +119,18 @@ fn parse_postgres(text: &str) -> Option<Pairs> {
 }
 
 fn parse_iso(parts: &str) -> Option<Pairs> {
-    let (mut pairs, mut rest, mut is_clock) = (Pairs::new(), parts, false);
+    let mut pairs = Pairs::new();
+    let mut rest = parts;
+    let mut is_clock = false;
     while !rest.is_empty() {
         if let Some(clock) = rest.strip_prefix(['T', 't']) {
-            (rest, is_clock) = (clock, true);
+            rest = clock;
+            is_clock = true;
             continue;
         }
         let letter = rest.find(|c: char| c.is_ascii_alphabetic())?;
-        let (number, unit) = (&rest[..letter], rest[letter..].chars().next()?.to_ascii_uppercase());
+        let number = &rest[..letter];
+        let unit = rest[letter..].chars().next()?.to_ascii_uppercase();
         let unit = match (unit, is_clock) {
             ('Y', false) => "years",
             ('M', false) => "months",

@@ -58,7 +58,8 @@ pub fn local() -> Duration {
 
 /// Records catalog time, which decreases only when a wrong clock is repaired.
 pub fn observe_catalog(now_us: i64) {
-    let (new, mut known) = (reading(now_us), references());
+    let new = reading(now_us);
+    let mut known = references();
     if known.catalog.is_none_or(|old| new.0 < old.0 || extrapolate(old) < new.0) {
         known.catalog = Some(new);
     }

@@ -387,7 +387,8 @@ fn parse(key: &str) -> Option<Key> {
             file: file_id(file, "puffin")?,
         },
         ["silver", t, e, y, m, file] => {
-            let (entity, mo) = (name(e, "entity")?, month(y, m)?);
+            let entity = name(e, "entity")?;
+            let mo = month(y, m)?;
             let (entity, part) = match entity.strip_suffix("__changes") {
                 Some(base) => (base.to_owned(), SilverPart::Changes(mo)),
                 None => (entity, SilverPart::Rows(mo)),

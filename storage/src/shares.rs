@@ -193,7 +193,8 @@ impl Shares {
         let fair = all.fair;
         let nothing = Usage { seconds: 0.0, at: now, is_busy: false };
         let usage = all.tenants.entry(tenant).or_insert(nothing);
-        (usage.seconds, usage.at) = (usage.left(now) + took.as_secs_f64(), now);
+        usage.seconds = usage.left(now) + took.as_secs_f64();
+        usage.at = now;
         // Hysteresis prevents flapping near the threshold.
         usage.is_busy = usage.cores(now) > if usage.is_busy { fair / 2.0 } else { fair };
         usage.is_busy
@@ -208,7 +209,8 @@ mod tests {
 
     #[test]
     fn only_the_heavy_tenant_becomes_busy() {
-        let (shares, begun) = (Shares::new(2, true), Instant::now());
+        let shares = Shares::new(2, true);
+        let begun = Instant::now();
         let tenant = |n| TenantId(uuid::Uuid::from_u128(n));
         let at = |ms| begun + Duration::from_millis(ms);
         let mut busy_since = None;
@@ -230,7 +232,8 @@ mod tests {
 
     #[test]
     fn a_heavy_tenant_yields_to_a_nearly_idle_one() {
-        let (shares, begun) = (Shares::new(2, true), Instant::now());
+        let shares = Shares::new(2, true);
+        let begun = Instant::now();
         let tenant = |n| TenantId(uuid::Uuid::from_u128(n));
         let at = |ms| begun + Duration::from_millis(ms);
         let flood = |ms| shares.add_at(tenant(2), Duration::from_millis(150), at(ms));
@@ -245,10 +248,12 @@ mod tests {
         caller: u128,
         record_query_start: impl Fn(u64) -> bool,
     ) -> (usize, usize) {
-        let (tenant, begun) = (|n| TenantId(uuid::Uuid::from_u128(n)), Instant::now());
+        let tenant = |n| TenantId(uuid::Uuid::from_u128(n));
+        let begun = Instant::now();
         shares.add_at(tenant(1), Duration::ZERO, begun);
         shares.add_at(tenant(2), Duration::from_secs(600), begun);
-        let (mut busy, mut third) = (0, 0);
+        let mut busy = 0;
+        let mut third = 0;
         for ms in 1_000..3_000 {
             let now = begun + Duration::from_millis(ms);
             if record_query_start(ms - 1_000) {

@@ -102,7 +102,8 @@ impl WaitingUpload {
 
 /// Lists the uploads of a tenant, those of one user, or a single one.
 pub async fn list(store: &Store, prefix: &str) -> Result<Vec<WaitingUpload>> {
-    let (mut all, mut objects) = (BTreeMap::<String, WaitingUpload>::new(), store.list(prefix));
+    let mut all = BTreeMap::<String, WaitingUpload>::new();
+    let mut objects = store.list(prefix);
     while let Some(object) = objects.try_next().await? {
         let Some((folder, name)) = object.location.as_ref().rsplit_once('/') else { continue };
         let Some(part) = Part::parse(name) else { continue };

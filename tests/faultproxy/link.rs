@@ -129,8 +129,8 @@ async fn connection(
         let server = TcpStream::connect(target).await?;
         client.set_nodelay(true)?;
         server.set_nodelay(true)?;
-        let ((from_client, to_client), (from_server, to_server)) =
-            (client.into_split(), server.into_split());
+        let (from_client, to_client) = client.into_split();
+        let (from_server, to_server) = server.into_split();
         let up = pump(from_client, to_server, Direction::Up, fault.clone(), Arc::clone(&rng));
         let down = pump(from_server, to_client, Direction::Down, fault.clone(), rng);
         tokio::try_join!(up, down).map(drop)

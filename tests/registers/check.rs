@@ -189,7 +189,8 @@ impl<'a> Search<'a> {
     fn mark(&mut self, operation: usize) {
         let word = operation / 64;
         self.done[word] ^= 1 << (operation % 64);
-        (self.low, self.high) = (self.low.min(word), self.high.max(word + 1));
+        self.low = self.low.min(word);
+        self.high = self.high.max(word + 1);
         while self.done[self.low] == u64::MAX {
             self.low += 1;
         }
@@ -201,7 +202,8 @@ impl<'a> Search<'a> {
     fn take_out(&mut self, operation: usize) {
         let (begin, end) = self.places[operation];
         for place in [begin, end] {
-            let (before, after) = (self.events[place].before, self.events[place].after);
+            let before = self.events[place].before;
+            let after = self.events[place].after;
             self.events[before].after = after;
             self.events[after].before = before;
         }
@@ -210,7 +212,8 @@ impl<'a> Search<'a> {
     fn put_back(&mut self, operation: usize) {
         let (begin, end) = self.places[operation];
         for place in [end, begin] {
-            let (before, after) = (self.events[place].before, self.events[place].after);
+            let before = self.events[place].before;
+            let after = self.events[place].after;
             self.events[before].after = place;
             self.events[after].before = place;
         }

@@ -28,8 +28,11 @@ type Failure = Box<dyn std::error::Error>;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Failure> {
-    let (mut token, mut seed, mut clients) = (String::new(), 1u64, 2u64);
-    let (mut registers, mut nodes) = (Vec::new(), Vec::new());
+    let mut token = String::new();
+    let mut seed = 1u64;
+    let mut clients = 2u64;
+    let mut registers = Vec::new();
+    let mut nodes = Vec::new();
     let mut arguments = std::env::args().skip(1);
     while let Some(argument) = arguments.next() {
         let mut value = || arguments.next().ok_or_else(|| format!("{argument} needs a value"));
@@ -72,7 +75,8 @@ async fn main() -> Result<(), Failure> {
 
 /// Checks the histories so far while the clients keep running.
 async fn validate(seen: &Recorder) -> Result<String, Failure> {
-    let (histories, counts) = (seen.histories(), seen.counts());
+    let histories = seen.histories();
+    let counts = seen.counts();
     let checked = tokio::task::spawn_blocking(move || {
         let validate = |(register, history): (String, Vec<check::Operation>)| match check::check(
             &history, 0,

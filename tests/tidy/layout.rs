@@ -139,7 +139,8 @@ pub(super) fn referenced_paths(module: &[String], code: &str) -> Vec<Vec<String>
 fn no_stage_of_a_delivery_imports_a_later_one() {
     let connector = ["config", "find", "decode", "decide", "commit"];
     let load = ["find", "decode", "decide", "commit", "session"];
-    let (modules, mut found) = (modules(), Vec::new());
+    let modules = modules();
+    let mut found = Vec::new();
     for (krate, root, stages) in
         [("actors/sources", vec!["files".to_owned()], connector), ("node/load", Vec::new(), load)]
     {

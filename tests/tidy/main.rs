@@ -265,8 +265,8 @@ fn the_manual_names_targets_that_exist() {
 #[test]
 fn the_container_recipe_matches_the_workspace() {
     let read = |file: &str| fs::read_to_string(root().join(file)).unwrap();
-    let (recipe, workspace) =
-        (read("packaging/Containerfile"), read("Cargo.toml").parse::<toml::Table>().unwrap());
+    let recipe = read("packaging/Containerfile");
+    let workspace = read("Cargo.toml").parse::<toml::Table>().unwrap();
     let lines = |word: &str| {
         recipe.lines().filter_map(|l| l.strip_prefix(word)).map(str::to_owned).collect::<Vec<_>>()
     };

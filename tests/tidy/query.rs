@@ -38,7 +38,8 @@ fn leading_name(text: &str) -> &str {
 fn implemented_types(code: &str) -> Vec<(&str, bool)> {
     let mut types = Vec::new();
     for (at, _) in code.match_indices("impl") {
-        let (before, rest) = (&code[..at], &code[at + "impl".len()..]);
+        let before = &code[..at];
+        let rest = &code[at + "impl".len()..];
         let starts_line = before.rsplit('\n').next().unwrap_or_default().trim().is_empty();
         if !starts_line || !rest.starts_with([' ', '<']) {
             continue;
@@ -58,7 +59,8 @@ fn implemented_types(code: &str) -> Vec<(&str, bool)> {
 
 #[test]
 fn no_layer_imports_a_higher_one() {
-    let (mut faults, mut importing) = (Vec::new(), BTreeSet::new());
+    let mut faults = Vec::new();
+    let mut importing = BTreeSet::new();
     for (module, code) in query_modules() {
         let name = module.join("::");
         let Some(own) = layer_of(&module) else {
@@ -80,7 +82,8 @@ fn no_layer_imports_a_higher_one() {
 
 #[test]
 fn no_feature_extends_the_session_or_the_planner() {
-    let (mut faults, mut implemented) = (Vec::new(), BTreeSet::new());
+    let mut faults = Vec::new();
+    let mut implemented = BTreeSet::new();
     for (module, code) in query_modules() {
         for (name, _) in implemented_types(&code) {
             let Some((closed, home)) = CLOSED.iter().find(|(closed, _)| *closed == name) else {

@@ -120,7 +120,8 @@ pub async fn send(request: RequestBuilder) -> Result<Response, RequestError> {
         RequestError::Failed(SourceError::retry(causes(&e.without_url()), is_persistent))
     };
     let mut response = request.send().await.map_err(failed)?;
-    let (status, headers) = (response.status(), response.headers().clone());
+    let status = response.status();
+    let headers = response.headers().clone();
     let mut body = BytesMut::new();
     while let Some(part) = response.chunk().await.map_err(failed)? {
         if body.len() + part.len() > MAX_RESPONSE_BYTES {

@@ -258,7 +258,8 @@ impl Inbox {
 
     /// Returns a request's time-ordered UUID, which is its name unless it has an idempotency key.
     async fn arrival(&self, request: &Waiting) -> Result<Option<Uuid>, StorageError> {
-        let (name, length) = (name(&request.id), request.size.min(PREFIX as u64));
+        let name = name(&request.id);
+        let length = request.size.min(PREFIX as u64);
         if let Ok(arrival) = name.parse::<Uuid>() {
             return Ok(Some(arrival));
         }

@@ -150,7 +150,8 @@ pub async fn reinstate(
     lacks_key: bool,
     lost: &mut Vec<(String, String)>,
 ) -> Result<ErasedRows, Error> {
-    let (mut erased, mut objects) = (ErasedRows::new(), services.store.list("system"));
+    let mut erased = ErasedRows::new();
+    let mut objects = services.store.list("system");
     while let Some(object) = objects.try_next().await? {
         let path = object.location.to_string();
         if !contains(&path) || !path.ends_with(FILE) {
@@ -164,7 +165,8 @@ pub async fn reinstate(
             }
             entry => entry?,
         };
-        let (tenant, number) = (request.tenant, request.number);
+        let tenant = request.tenant;
+        let number = request.number;
         let known = services.catalog.view().get::<SubjectErasures>(&(tenant, number))?;
         let is_known =
             known.is_some_and(|k| !k.step.is_open() && (k.is_lifted || !request.is_lifted));
@@ -182,7 +184,8 @@ pub async fn reinstate(
             propose(services, SubjectCommand::CreateKey(tenant, key)).await?;
         }
         if !request.is_lifted {
-            (request.step, request.waiting_for) = (ErasureStep::Find, None);
+            request.step = ErasureStep::Find;
+            request.waiting_for = None;
         }
         propose(services, SubjectCommand::Reinstate(Box::new(request))).await?;
         add_keys(services, tenant, number, &Vec::from_iter(findings.keys)).await?;

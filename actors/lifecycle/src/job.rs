@@ -94,7 +94,8 @@ impl TenantJob for LifecycleJob {
         if now < due {
             return Ok(Some(due));
         }
-        (state.next, state.settings) = (now + RETRY_US, settings);
+        state.next = now + RETRY_US;
+        state.settings = settings;
         // A restored catalog may lack recent holds, which an operator needs time to place again.
         if !is_restored {
             let mut pass = Pass::open(&self.services, tenant)?;
@@ -116,7 +117,8 @@ mod tests {
 
     #[test]
     fn a_jump_of_the_clock_is_followed_gradually() {
-        let (mut state, start) = (State::default(), Instant::now());
+        let mut state = State::default();
+        let start = Instant::now();
         let days = [(0, 100, 100), (1, 101, 101), (2, 9_000, 103), (3, 0, 0), (4, 104, 104)];
         for (elapsed, clock, expected) in days {
             let tick = start + Duration::from_secs(elapsed * 86_400);

@@ -18,7 +18,8 @@ pub struct StorageLimitJob(pub Arc<Services>);
 
 impl StorageLimitJob {
     fn commands(&self, tenant: TenantId) -> Result<Vec<Command>, Error> {
-        let (view, mut commands) = (self.0.catalog.view(), Vec::new());
+        let view = self.0.catalog.view();
+        let mut commands = Vec::new();
         let limit = limits(&view, tenant)?.max_storage_bytes.unwrap_or(u64::MAX);
         if storage_bytes(&view, tenant)? < limit {
             return Ok(commands);

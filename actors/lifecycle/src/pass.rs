@@ -92,7 +92,8 @@ impl Pass {
 
     /// Returns a table's live files. Those of an append-only table are in row order.
     pub(crate) async fn files(&self, table: &Table) -> Result<Vec<FileEntry>> {
-        let (catalog, store) = (&self.services.catalog, &self.services.store);
+        let catalog = &self.services.catalog;
+        let store = &self.services.store;
         if table.is_append_only() {
             return added_files(catalog, store, table.id, &(0..=u64::MAX)).await;
         }
@@ -116,7 +117,8 @@ impl Pass {
         let mut batches =
             current_rows(&self.services.store, file, &RoaringTreemap::new(), None, &schema).await?;
         while let Some(batch) = batches.try_next().await? {
-            let (subjects, table) = (Arc::clone(&self.subjects), table.clone());
+            let subjects = Arc::clone(&self.subjects);
+            let table = table.clone();
             let search = tokio::task::spawn_blocking(move || -> Result<Option<String>> {
                 for (name, subject) in subjects.iter() {
                     if subject.rows(&table.name, &batch)?.contains(&true) {
@@ -136,7 +138,8 @@ impl Pass {
 
     /// Commits one step of expiry.
     pub(crate) async fn expire(&self, table: &Table, before: i64, what: Expired) -> Result<()> {
-        let (tenant, holds_seen) = (self.tenant, self.holds_seen);
+        let tenant = self.tenant;
+        let holds_seen = self.holds_seen;
         let name = format!("{}.{}", table.layer, table.name);
         let step = Expire { tenant, table: table.id, name, before, holds_seen, what };
         crash::point("retention.commit.before");

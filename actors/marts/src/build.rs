@@ -130,7 +130,8 @@ fn start<'a>(
         let is_unchecked = task.mode == Mode::Unchecked;
         return Ok(Start::Full(if is_unchecked { UNCHECKED } else { "the first build" }));
     };
-    let (view, known) = (services.catalog.view(), &task.inputs_known);
+    let view = services.catalog.view();
+    let known = &task.inputs_known;
     let is_new_day = task.begins_day(&last.build);
     let is_dated = known.has_date || !task.is_repeatable;
     Ok(match task.mode {

@@ -27,8 +27,10 @@ pub async fn check(
     proposal: &Proposal,
     pack: &Arc<LoadedPack>,
 ) -> Result<Checked, Error> {
-    let (tenant, rest) = (proposal.tenant, proposal.without(pack));
-    let (builtin, pinned) = (engine.options().builtin, engine.session(tenant, None)?);
+    let tenant = proposal.tenant;
+    let rest = proposal.without(pack);
+    let builtin = engine.options().builtin;
+    let pinned = engine.session(tenant, None)?;
     let mut checked = Checked::default();
     let beside = rest.pinned_in(engine, engine.session(tenant, None)?)?;
     let pinned_name = proposal.pinned_name(pack.pack.name());
@@ -88,7 +90,8 @@ pub async fn check(
             &rest.files(),
         )?;
         if faults.is_empty() {
-            let (view, beside) = (engine.catalog().view(), rest.files());
+            let view = engine.catalog().view();
+            let beside = rest.files();
             faults = report::check(&view, tenant, &pack.pack, &pack.files, &beside, builtin)?;
         }
         if faults.is_empty() && !is_builtin {
@@ -206,8 +209,8 @@ fn check_names(
         ));
     }
     for mart in pack.pack.marts() {
-        let (subject, name) =
-            (format!("mart {}", mart.name), format!("{}.{}", mart.layer, mart.name));
+        let subject = format!("mart {}", mart.name);
+        let name = format!("{}.{}", mart.layer, mart.name);
         let table =
             engine.catalog().view().table_by_name(pinned.tenant(), mart.layer, &mart.name)?;
         let is_built = table.is_some();

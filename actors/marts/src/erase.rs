@@ -44,7 +44,8 @@ pub async fn rebuild(
         if round.is_idle(at) {
             continue;
         }
-        let (layer, name) = (round.nodes[at].mart.layer, round.nodes[at].mart.name.clone());
+        let layer = round.nodes[at].mart.layer;
+        let name = round.nodes[at].mart.name.clone();
         let built = match Box::pin(round.build(services, engine, at, Mode::Full)).await {
             Ok(Outcome::Built(built)) if built.snapshot == round.snapshot => Ok(built),
             // A concurrent build has overtaken the round.

@@ -146,7 +146,8 @@ mod tests {
     }
 
     fn checked(grain: &[&str], batches: &[RecordBatch]) -> Result<(), String> {
-        let (mart, mut keys) = (mart(grain), Grain::default());
+        let mart = mart(grain);
+        let mut keys = Grain::default();
         batches.iter().for_each(|b| keys.take(&mart, b).unwrap());
         keys.check(&mart).map_err(|e| e.message)
     }

@@ -33,7 +33,8 @@ impl PolicyJob {
 
     /// Hashes what the policies depend on, so that new rows cause no planning.
     fn fingerprint(&self, tenant: TenantId) -> Result<u64, Error> {
-        let (view, mut hasher) = (self.0.catalog().view(), DefaultHasher::new());
+        let view = self.0.catalog().view();
+        let mut hasher = DefaultHasher::new();
         view.get::<TenantRules>(&tenant)?.map(|rules| rules.revision).hash(&mut hasher);
         view.scan::<PackPins>(&tenant)?.hash(&mut hasher);
         for table in view.tables(tenant)? {
@@ -58,9 +59,11 @@ impl PolicyJob {
     }
 
     async fn review(&self, tenant: TenantId) -> Result<(), Error> {
-        let (catalog, session) = (self.0.catalog(), self.0.session(tenant, None)?);
+        let catalog = self.0.catalog();
+        let session = self.0.session(tenant, None)?;
         let PolicyReview { broken, .. } = session.review_policies().await?;
-        let (mut reported, mut alerts) = (self.reported(tenant)?, Vec::new());
+        let mut reported = self.reported(tenant)?;
+        let mut alerts = Vec::new();
         for BrokenPolicy { title, cause, .. } in broken {
             if !reported.remove(&title) {
                 let message =

@@ -98,7 +98,8 @@ async fn readers(
             add(format!("{kind} {}", mart.name), Some((mart.layer, mart.name)), uses);
         }
     }
-    let (views, definitions) = (Views::of(&session.packs()?), session.definitions()?);
+    let views = Views::of(&session.packs()?);
+    let definitions = session.definitions()?;
     for (name, view) in views.views() {
         if !view.materialized {
             add(format!("view {name}"), None, session.typed_uses(&view.sql).await);
@@ -107,7 +108,8 @@ async fn readers(
     for model in &definitions.models {
         if is_other(&model.origin.pack) {
             for (name, _) in &model.computed {
-                let (column, from) = (quote::identifier(name), quote::identifier(&model.name));
+                let column = quote::identifier(name);
+                let from = quote::identifier(&model.name);
                 let uses =
                     session.typed_uses(&format!("SELECT {column} FROM metrics.{from}")).await;
                 add(format!("dimension {name}"), None, uses);
@@ -115,8 +117,8 @@ async fn readers(
         }
         for metric in &model.metrics {
             if is_other(&metric.origin.pack) {
-                let (name, from) =
-                    (quote::identifier(&metric.name), quote::identifier(&model.name));
+                let name = quote::identifier(&metric.name);
+                let from = quote::identifier(&model.name);
                 let sql = format!("SELECT MEASURE({name}) FROM metrics.{from}");
                 add(format!("metric {}", metric.name), None, session.typed_uses(&sql).await);
             }

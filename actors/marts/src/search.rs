@@ -261,7 +261,9 @@ impl Build<'_> {
     ) -> Result<Vec<DataFile>, Error> {
         let last = self.chunks.take()?;
         let sizes = before.sizes();
-        let (mut stay, mut total, mut bytes) = (sizes.len(), last.num_rows(), 0);
+        let mut stay = sizes.len();
+        let mut total = last.num_rows();
+        let mut bytes = 0;
         while stay > 0 && total > 0 && sizes[stay - 1] <= total * 2 {
             bytes += files[stay - 1].size;
             if bytes > LARGE {
@@ -323,11 +325,14 @@ pub async fn put(
     let bytes = engine.segments().write(rows).await?;
     let next =
         |id: FileId| FileId(Uuid::from_u128(id.0.as_u128() + rand::random_range(1..1 << 48)));
-    let (id, now) = (FileId::generate(), now_us());
+    let id = FileId::generate();
+    let now = now_us();
     let id = after.map(next).map_or(id, |next| next.max(id));
-    let (index, version) = (index.to_owned(), version.to_owned());
+    let index = index.to_owned();
+    let version = version.to_owned();
     let key = Key::Segment { tenant, index, version, file: id };
-    let (path, size) = (key.to_string(), bytes.len() as u64);
+    let path = key.to_string();
+    let size = bytes.len() as u64;
     services.store.put(&path, bytes).await?;
     Ok(DataFile {
         id,

@@ -79,7 +79,8 @@ impl Task {
     /// Returns whether the inputs fill too few batches for cores to share. A tenant's own query
     /// may multiply its rows.
     fn is_small(&self, engine: &QueryEngine) -> bool {
-        let (view, options) = (engine.catalog().view(), engine.options());
+        let view = engine.catalog().view();
+        let options = engine.options();
         let rows = self.inputs.iter().filter_map(|input| Some(view.table(input.table).ok()?.rows));
         self.pack.is_builtin(options.builtin) && rows.sum::<u64>() <= 2 * options.batch_rows as u64
     }
@@ -90,7 +91,8 @@ impl Task {
         engine: &QueryEngine,
         partitions: Option<usize>,
     ) -> Result<QuerySession, Error> {
-        let (version, now_us) = (Some(self.snapshot), Some(self.now));
+        let version = Some(self.snapshot);
+        let now_us = Some(self.now);
         let request = SessionRequest { version, now_us, partitions, ..SessionRequest::default() };
         let session = engine
             .open(self.tenant, request)?

@@ -120,7 +120,8 @@ impl Build<'_> {
         missing: &[Chunk],
         key: &RefusalKey,
     ) -> Result<Embedded, Error> {
-        let (begun, mut new) = (Instant::now(), Embedded::default());
+        let begun = Instant::now();
+        let mut new = Embedded::default();
         let embedder = self.engine.segments().embedder();
         // The chunks were read first, so none is newer than a mask that this misses.
         if !missing.is_empty()
@@ -196,7 +197,9 @@ impl Build<'_> {
             // The service now uses a different model under the same name.
             files.clear();
         }
-        let (mut kept, mut taken, mut total) = (Vec::new(), Vec::new(), count);
+        let mut kept = Vec::new();
+        let mut taken = Vec::new();
+        let mut total = count;
         for (at, (file, live)) in files.into_iter().zip(open.vectors().sizes()).enumerate().rev() {
             count += live;
             let is_sparse = (live as u64) * 2 < file.rows;
@@ -214,7 +217,8 @@ impl Build<'_> {
                 }
                 vectors::batch(new.texts, new.numbers, width)
             });
-            let (place, after) = ((self.name, version.as_str()), kept.first().map(|file| file.id));
+            let place = (self.name, version.as_str());
+            let after = kept.first().map(|file| file.id);
             kept.push(
                 put(self.services, self.engine, self.tenant, place, after, rows.await?).await?,
             );
@@ -226,7 +230,8 @@ impl Build<'_> {
     async fn outgoing(&self, index: &SearchIndex, last: &GoldBuild) -> Option<Version> {
         let pack = self.services.packs.pack(&self.services.catalog, &last.pack).ok()?;
         let model = pack.search().iter().find(|i| i.name == index.name)?.model.as_ref()?;
-        let (fingerprint, mut files) = (model.fingerprint(), self.known.clone());
+        let fingerprint = model.fingerprint();
+        let mut files = self.known.clone();
         files.retain(|file| version_of(file).starts_with(&fingerprint));
         if files.is_empty() || fingerprint == index.model.as_ref()?.fingerprint() {
             return None;
@@ -245,7 +250,8 @@ pub async fn build(
     pack: &str,
     index: &SearchIndex,
 ) -> Result<Built, Error> {
-    let (begun, name) = (Instant::now(), vectors_of(&index.name));
+    let begun = Instant::now();
+    let name = vectors_of(&index.name);
     services.outages.check().map_err(|why| Error::new(ErrorCode::Unavailable, why))?;
     let (snapshot, (texts, chunks), (last, mut known)) = {
         let view = services.catalog.view();
@@ -268,7 +274,8 @@ pub async fn build(
     let (live, pack) = match outgoing {
         Some((mut live, pack)) => {
             // A failing new model keeps its segments and does not block the old model.
-            let (fingerprint, mut begun) = (model_of(index)?.fingerprint(), build.known.clone());
+            let fingerprint = model_of(index)?.fingerprint();
+            let mut begun = build.known.clone();
             begun.retain(|file| version_of(file).starts_with(&fingerprint));
             live.files.extend(wanted.map_or(begun, |wanted| wanted.files));
             (live, pack)
@@ -277,7 +284,8 @@ pub async fn build(
     };
     // Record outdated inputs until all chunks are embedded, so that another build is scheduled.
     let earlier = last.as_ref().map(|last| last.inputs.clone()).filter(|i| *i != texts.inputs);
-    let (rows, mut files) = (live.count as u64, live.files);
+    let rows = live.count as u64;
+    let mut files = live.files;
     let record = GoldBuild {
         date: 0,
         snapshot,
@@ -310,7 +318,9 @@ pub async fn compact(
         (view.version()?, stored(&view, tenant, &index.name)?, stored(&view, tenant, &name)?)
     };
     let Some(last) = last else { return Ok(()) };
-    let (mut ids, mut files, mut rows) = (Vec::new(), Vec::new(), 0);
+    let mut ids = Vec::new();
+    let mut files = Vec::new();
+    let mut rows = 0;
     let versions: BTreeSet<&str> = known.iter().map(version_of).collect();
     for version in versions {
         let own: Vec<_> = known.iter().filter(|f| version_of(f) == version).cloned().collect();
@@ -323,7 +333,8 @@ pub async fn compact(
             } else if live > 0 {
                 let open = Arc::clone(&open);
                 let kept = blocking(move || {
-                    let (mut texts, mut numbers) = (Vec::new(), Vec::new());
+                    let mut texts = Vec::new();
+                    let mut numbers = Vec::new();
                     open.vectors().read(at, &mut texts, &mut numbers)?;
                     vectors::batch(texts, numbers, open.vectors().width().unwrap_or(1))
                 });

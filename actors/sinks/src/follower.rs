@@ -129,12 +129,14 @@ impl Follower {
             Err(_) if index.index.live().next().is_none() => None,
             checked => checked?,
         };
-        let (secret, reach) = (secret(services, sink)?, services.reach_of(sink.tenant_id)?);
+        let secret = secret(services, sink)?;
+        let reach = services.reach_of(sink.tenant_id)?;
         // A failure discards the listing, and may have been caused by a rotated secret.
         let max_age = self.listed_at.map_or(Duration::ZERO, |_| secrets::MAX_AGE);
         let secret = secrets::resolve(&secret, sink.tenant_id, &reach, max_age).await?;
         let store = with_timeout(open(sink, &secret, &reach)).await?;
-        let (prefix, until) = (prefix(sink), Instant::now() + SLICE);
+        let prefix = prefix(sink);
+        let until = Instant::now() + SLICE;
         while self.listed_at.is_none() {
             self.list(store.as_ref(), &prefix, now).await?;
             if Instant::now() > until {
@@ -173,7 +175,8 @@ impl Follower {
         let page = with_timeout(store.list(prefix, self.cursor.as_deref())).await?;
         let own = page.ids.iter().filter_map(|id| id.strip_prefix(prefix));
         self.present.extend(own.filter_map(|id| u128::from_str_radix(id, 16).ok()));
-        (self.listed_at, self.cursor) = (page.next.is_none().then_some(now), page.next);
+        self.listed_at = page.next.is_none().then_some(now);
+        self.cursor = page.next;
         // During a model change, the store holds the rows of both models.
         within_limit(self.present.len() / 2)
     }
@@ -246,7 +249,8 @@ fn within_limit(rows: usize) -> Result<(), Error> {
 /// of an ID identifies the row. Texts that the embedding service `refused` are not awaited.
 fn wanted(open: &OpenIndex, refused: &HashSet<i64>) -> (HashMap<u128, Chunk>, HashSet<u64>) {
     let model = open.model.as_ref().map_or(0, |(_, version)| xxh3_64(version.as_bytes()));
-    let (mut wanted, mut waiting) = (HashMap::new(), HashSet::new());
+    let mut wanted = HashMap::new();
+    let mut waiting = HashSet::new();
     for chunk in open.index.live() {
         if open.index.vectors().has(chunk.text) {
             let content = xxh3_64_with_seed(&chunk.text.to_le_bytes(), model);

@@ -106,8 +106,8 @@ async fn open(sink: &Sink, secret: &str, reach: &SourceReach) -> Result<Box<dyn 
 
 /// Returns the sink's index. One that no active pack defines is no longer updated.
 fn index_of(services: &Services, sink: &Sink) -> Result<SearchIndex, Error> {
-    let (pins, mut known) =
-        (services.catalog.view().scan::<PackPins>(&sink.tenant_id)?, Vec::new());
+    let pins = services.catalog.view().scan::<PackPins>(&sink.tenant_id)?;
+    let mut known = Vec::new();
     for (_, hash) in pins {
         let pack = services.packs.pack(&services.catalog, &hash);
         let pack = pack.map_err(|e| unavailable(e.to_string()))?;

@@ -91,8 +91,10 @@ impl Store for Table {
         let column = |of: fn(&Row) -> &str| -> Vec<String> {
             rows.iter().map(|row| of(row).replace('\0', "\u{fffd}")).collect()
         };
-        let (ids, scopes) = (column(|row| &row.id), column(|row| &row.key_scope));
-        let (keys, texts) = (column(|row| &row.source_key), column(|row| &row.text));
+        let ids = column(|row| &row.id);
+        let scopes = column(|row| &row.key_scope);
+        let keys = column(|row| &row.source_key);
+        let texts = column(|row| &row.text);
         let vectors: Vec<String> = rows.iter().map(|row| format!("{:?}", row.embedding)).collect();
         let sql = format!(
             "INSERT INTO {} (id, key_scope, source_key, text, embedding)

@@ -37,7 +37,8 @@ impl Namespace {
     /// Connects, and detects which API the index accepts.
     pub async fn open(sink: &Sink, key: &str, reach: &SourceReach) -> Result<Self, Error> {
         let endpoint = Endpoint::new(&sink.url, reach)?;
-        let (name, key) = (sink.target.clone(), key.to_owned());
+        let name = sink.target.clone();
+        let key = key.to_owned();
         let vectors = Self { endpoint, name, key, api: Api::Vectors };
         match vectors.list(PROBE, None).await {
             Err(e)

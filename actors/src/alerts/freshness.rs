@@ -56,7 +56,8 @@ pub type Rules = HashMap<String, Arc<Vec<AgeRule>>>;
 pub async fn watch(services: Arc<Services>, clock: fn() -> i64) {
     let mut rules = Rules::new();
     loop {
-        let (catalog, homes) = (&services.catalog, services.homes());
+        let catalog = &services.catalog;
+        let homes = services.homes();
         if let Err(e) = check_tenants(catalog, &services.packs, &homes, clock(), &mut rules).await {
             tracing::warn!(error = %e, "freshness check failed; will retry");
         }
@@ -302,7 +303,8 @@ mod tests {
     #[tokio::test]
     async fn staleness_and_recovery_are_reported_once_across_restarts() {
         let dir = tempfile::tempdir().unwrap();
-        let (w, mut rules) = (World::open(dir.path(), START), Rules::new());
+        let w = World::open(dir.path(), START);
+        let mut rules = Rules::new();
         let shard = w.start().await;
         check(&w, &mut rules, 1_000).await;
         w.record(shard, 0, 1_000).await;
@@ -315,7 +317,8 @@ mod tests {
 
         w.catalog.store().close().unwrap();
         drop(w);
-        let (w, mut rules) = (World::open(dir.path(), START + 1_100 * HOUR), Rules::new());
+        let w = World::open(dir.path(), START + 1_100 * HOUR);
+        let mut rules = Rules::new();
         check(&w, &mut rules, 1_100).await;
         assert_eq!(w.kinds(), ["freshness"], "a restart must not repeat the alert");
 
@@ -337,7 +340,8 @@ mod tests {
     #[tokio::test]
     async fn removing_a_rule_clears_its_alert_and_suspended_tenants_are_skipped() {
         let dir = tempfile::tempdir().unwrap();
-        let (w, mut rules) = (World::open(dir.path(), START), Rules::new());
+        let w = World::open(dir.path(), START);
+        let mut rules = Rules::new();
         let shard = w.start().await;
         w.record(shard, 0, 0).await;
         check(&w, &mut rules, 30).await;

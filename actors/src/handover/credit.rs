@@ -114,7 +114,8 @@ mod tests {
     #[test]
     fn a_tenant_cannot_take_more_than_its_share_and_leaves_the_rest_to_others() {
         let credit = Credit::new(100 << 10, 60 << 10);
-        let (a, b) = (TenantId::generate(), TenantId::generate());
+        let a = TenantId::generate();
+        let b = TenantId::generate();
         let held = credit.try_acquire(a, 50 << 10).unwrap();
         assert!(credit.try_acquire(a, 20 << 10).is_none(), "over the tenant's share");
         let other = credit.try_acquire(b, 50 << 10).unwrap();
@@ -128,7 +129,8 @@ mod tests {
 
     #[test]
     fn other_nodes_borrow_at_most_half_and_keep_a_part() {
-        let (credit, tenant) = (Credit::new(100 << 10, 90 << 10), TenantId::generate());
+        let credit = Credit::new(100 << 10, 90 << 10);
+        let tenant = TenantId::generate();
         let mut lent = credit.try_lend(tenant, 40 << 10).unwrap();
         assert!(credit.try_lend(tenant, 20 << 10).is_none());
         lent.shrink(4);

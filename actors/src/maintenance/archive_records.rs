@@ -26,7 +26,9 @@ pub async fn watch(services: Arc<Services>, keep: usize) {
 }
 
 async fn archive(services: &Services, keep: usize) {
-    let (mut archiver, mut created, mut failures) = (Archiver::new(keep), Instant::now(), 0);
+    let mut archiver = Archiver::new(keep);
+    let mut created = Instant::now();
+    let mut failures = 0;
     loop {
         tokio::time::sleep(DELAY.delay(failures)).await;
         // One node archives for the whole cluster.
@@ -34,7 +36,8 @@ async fn archive(services: &Services, keep: usize) {
             continue;
         }
         if created.elapsed() > FULL_INTERVAL {
-            (archiver, created) = (Archiver::new(keep), Instant::now());
+            archiver = Archiver::new(keep);
+            created = Instant::now();
         }
         match archiver.pass(&services.catalog).await {
             Ok(_) => failures = 0,

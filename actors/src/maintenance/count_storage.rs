@@ -20,7 +20,8 @@ const REPEATS: u32 = 12;
 /// Counts until the node stops.
 #[boxed]
 pub async fn watch(services: Arc<Services>) {
-    let (mut wait, mut measured) = (INITIAL_DELAY, Vec::new());
+    let mut wait = INITIAL_DELAY;
+    let mut measured = Vec::new();
     for step in (0..REPEATS).cycle() {
         tokio::select! {
             () = tokio::time::sleep(wait) => {}
@@ -40,7 +41,8 @@ pub async fn watch(services: Arc<Services>) {
 }
 
 async fn count_all(services: &Services) -> Result<Vec<(TenantId, Usage)>, WorkError> {
-    let (dropped, mut all) = (DroppedObjects::read(&services.catalog).await?, Vec::new());
+    let dropped = DroppedObjects::read(&services.catalog).await?;
+    let mut all = Vec::new();
     for tenant in services.catalog.tenants()?.into_iter().filter(|tenant| services.is_home(*tenant))
     {
         match count(services, &dropped, tenant).await {

@@ -85,7 +85,8 @@ async fn sweep_all(services: &Services) -> Result<usize, WorkError> {
 /// Deletes the objects that are due and returns their count. `now` is catalog time in microseconds
 /// since 1970.
 pub async fn sweep_once(services: &Services, now: i64) -> Result<usize, WorkError> {
-    let (mut swept, mut after) = (0, None);
+    let mut swept = 0;
+    let mut after = None;
     while !services.stop_fetching.is_cancelled() {
         let page = services.catalog.view().sweep_due_after(after, now, KEEP_US)?;
         let Some((last, _)) = page.last() else { break };

@@ -34,7 +34,8 @@ const BATCH: usize = 4_096;
 pub async fn sweep(services: Arc<Services>) {
     // No object of a new cluster is old enough to delete, and a sweep lists every table.
     let is_new = (0..ORPHAN_AGE_US).contains(&(cluster_us() - services.cluster.created_at));
-    let (mut wait, mut logged) = (if is_new { INTERVAL } else { INITIAL_DELAY }, false);
+    let mut wait = if is_new { INTERVAL } else { INITIAL_DELAY };
+    let mut logged = false;
     loop {
         tokio::select! {
             () = tokio::time::sleep(wait) => {}
@@ -122,7 +123,8 @@ async fn sweep_uncommitted(
         let dropped = view.all::<DroppedTables>()?.into_iter().map(|(_, table)| table);
         view.tables(tenant)?.into_iter().chain(dropped).map(|table| table.root).collect()
     };
-    let (mut listing, mut deleted) = (services.store.list(&format!("gold/tenant_id={tenant}")), 0);
+    let mut listing = services.store.list(&format!("gold/tenant_id={tenant}"));
+    let mut deleted = 0;
     while let Some(object) = listing.try_next().await? {
         let path = object.location.to_string();
         if let Ok(Key::Gold { mart, file, .. }) = path.parse::<Key>()

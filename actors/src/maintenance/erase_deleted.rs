@@ -132,7 +132,9 @@ pub async fn erase_tenant(services: &Services, tenant: TenantId) -> Result<u64, 
         services.catalog.propose("node", Command::Erase(tenant)).await?;
     }
     services.check_store().await?;
-    let (mut found, mut objects, mut bytes) = (0, 0, 0);
+    let mut found = 0;
+    let mut objects = 0;
+    let mut bytes = 0;
     for root in tenant_roots(tenant) {
         let deleted = services.store.list(&root).map_ok(|object| async move {
             let path = object.location.as_ref();
@@ -215,12 +217,13 @@ mod tests {
     #[tokio::test]
     async fn erases_exactly_the_deleted_tenants_objects() {
         let lake = Lake::new().await;
-        let (mut gone, mut other) = (lake.stream("acme").await, lake.stream("globex").await);
+        let mut gone = lake.stream("acme").await;
+        let mut other = lake.stream("globex").await;
         for stream in [&mut gone, &mut other] {
             lake.commits(stream, 5).await;
         }
-        let (stored, of_other) =
-            (objects(&lake, gone.tenant).await, objects(&lake, other.tenant).await);
+        let stored = objects(&lake, gone.tenant).await;
+        let of_other = objects(&lake, other.tenant).await;
         assert!(stored > 0 && of_other > 0);
         erase_all(&lake.services).await.unwrap();
         assert_eq!(objects(&lake, gone.tenant).await, stored, "the tenant is not deleted yet");

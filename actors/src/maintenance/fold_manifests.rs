@@ -143,10 +143,8 @@ mod tests {
                 let view = lake.services.catalog.view();
                 let commit = view.commit_of(RecordAddress { shard: s.shard.id, offset }).unwrap();
                 let node = view.bronze_node(&commit).unwrap();
-                let (inputs, outputs) = (
-                    view.all_edges(&node, Direction::Up).unwrap(),
-                    view.all_edges(&node, Direction::Down).unwrap(),
-                );
+                let inputs = view.all_edges(&node, Direction::Up).unwrap();
+                let outputs = view.all_edges(&node, Direction::Down).unwrap();
                 (commit, inputs, outputs)
             };
             assert!(matches!(&inputs[..], [e] if matches!(e.from, LineageNode::Source { .. })));

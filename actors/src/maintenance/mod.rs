@@ -35,7 +35,8 @@ const ROUNDS: usize = 8;
 
 /// Repacks and folds until shutdown.
 pub async fn maintain_files(services: Arc<Services>) {
-    let (mut seen, mut whole) = (0, Instant::now());
+    let mut seen = 0;
+    let mut whole = Instant::now();
     loop {
         tokio::select! {
             () = tokio::time::sleep(INTERVAL) => {}

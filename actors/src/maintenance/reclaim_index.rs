@@ -76,7 +76,8 @@ impl Reclaimer {
         }
         let began = Instant::now();
         let due = services.read_catalog(move |c| Ok(c.reclaimable_runs(upto)?)).await?;
-        let (wait, count) = ((began.elapsed() * SCAN_FACTOR).clamp(interval, CLUSTER.0), due.len());
+        let wait = (began.elapsed() * SCAN_FACTOR).clamp(interval, CLUSTER.0);
+        let count = due.len();
         self.is_due = count > 0;
         if services.store.is_remote() && (1..MANY_RUNS).contains(&count) {
             self.paused_at = Some(Instant::now());

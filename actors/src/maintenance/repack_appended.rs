@@ -57,7 +57,8 @@ async fn repack_table(services: &Arc<Services>, id: TableId) -> Result<u64, Work
 
 /// Writes the combined file and commits it. A crash in between leaves an orphan for the sweep.
 async fn repack_stretch(services: &Services, stretch: &RepackGroup) -> Result<u64, WorkError> {
-    let (table, file) = (&stretch.table, FileId::generate());
+    let table = &stretch.table;
+    let file = FileId::generate();
     let versions = stretch.files.iter().map(|e| e.versions());
     let first = versions.clone().map(|(first, _)| first).min().unwrap_or_default();
     let span =

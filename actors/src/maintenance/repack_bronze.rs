@@ -102,7 +102,8 @@ async fn write(
     let layout = layout_of(services, plan).await?;
     let mut writer = FileWriter::start(&services.store, key, &layout, &Profile::Bronze)?;
     let mut footers: Vec<Footer> = Vec::with_capacity(plan.inputs.len());
-    let (mut next, mut deliveries) = (plan.first, Vec::new());
+    let mut next = plan.first;
+    let mut deliveries = Vec::new();
     for entry in &plan.inputs {
         let reader = FileReader::open(&services.store, &entry.file.path, entry.file.size).await?;
         let footer = reader.footer()?;

@@ -54,7 +54,8 @@ fn has_foreign_records(
             return Ok(true);
         }
         let shard = feed.shard;
-        let (first, withdrawn) = (view.first_retained(shard.id)?, view.withdrawn(shard.id)?);
+        let first = view.first_retained(shard.id)?;
+        let withdrawn = view.withdrawn(shard.id)?;
         if OffsetSet::from(first..shard.next_offset).without(&withdrawn).is_empty() {
             continue;
         }

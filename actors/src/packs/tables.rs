@@ -147,13 +147,14 @@ fn plan_entities(
     old: &HashMap<String, Arc<Pack>>,
     renamings: &[Renaming],
 ) -> Result<(Vec<TableSpec>, Vec<EntityPlan>), Error> {
-    let (mut specs, mut plans) = (Vec::new(), Vec::new());
+    let mut specs = Vec::new();
+    let mut plans = Vec::new();
     for entity in pack.entities() {
         let renaming = renamings.iter().find(|renaming| renaming.entity == entity.name());
         let [table, changes] = stored_tables(view, tenant, entity, renaming)?;
         let former_entity = renaming.map_or(entity.name(), |renaming| &renaming.table.subject);
-        let (mut rows, mut changed) =
-            (entity.silver_schema().as_ref().clone(), entity.changes_schema().as_ref().clone());
+        let mut rows = entity.silver_schema().as_ref().clone();
+        let mut changed = entity.changes_schema().as_ref().clone();
         let mut evolution = None;
         if let Some(table) = &table {
             let empty = table.files == 0 && changes.as_ref().is_none_or(|c| c.files == 0);

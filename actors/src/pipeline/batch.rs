@@ -467,7 +467,8 @@ impl Pipeline {
         let is_new = pages.is_some() || input.payload.columns().is_some();
         let mut counts = StreamCounts { read: n as u64, bytes, ..StreamCounts::default() };
         let mut quality = Vec::new();
-        let (mut entities, mut children) = (Vec::new(), Vec::new());
+        let mut entities = Vec::new();
+        let mut children = Vec::new();
         let mut dead = DeadLetters::default();
         let mut taken = vec![false; n];
         let mut weights = Weights::new(n);

@@ -77,7 +77,8 @@ const CSV: &str = "csv";
 /// Encodes a CSV format as `csv:HEADER`, where the header is a JSON array. A non-default delimiter
 /// and quote style precede the colon: `csv;:HEADER`, `csv;t:HEADER`.
 fn csv_format(dialect: Dialect, header: &[String]) -> String {
-    let (header, delimiter) = (serde_json::json!(header), char::from(dialect.delimiter));
+    let header = serde_json::json!(header);
+    let delimiter = char::from(dialect.delimiter);
     match (delimiter, dialect.quotes) {
         (',', Quotes::Doubled) => format!("{CSV}:{header}"),
         (other, Quotes::Doubled) => format!("{CSV}{other}:{header}"),

@@ -298,7 +298,8 @@ pub fn check(
 /// parse error would, and otherwise flags it.
 fn wrong_kinds(entity: &Entity, r: &Records<'_>, rows: &mut RowState) {
     for mismatch in r.mismatches {
-        let (row, path) = (mismatch.row as usize, r.layout.expects(mismatch.slot).path.as_str());
+        let row = mismatch.row as usize;
+        let path = r.layout.expects(mismatch.slot).path.as_str();
         if rows.is_rejected(row) || rows.is_delete(row) {
             continue;
         }

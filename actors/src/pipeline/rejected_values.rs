@@ -32,7 +32,8 @@ impl PipelineOutput {
         let Some((def, decoded)) = def.zip(self.decoded.as_ref()) else { return Ok(Vec::new()) };
         let FieldSource::Path(path, transform) = &def.source else { return Ok(Vec::new()) };
         let schema = entity.silver_schema();
-        let (field, mut state) = (schema.field_with_name(column)?, RowState::default());
+        let field = schema.field_with_name(column)?;
+        let mut state = RowState::default();
         let values = typed::column(decoded, def, path, transform, field, &mut state)?;
         let texts = extract::texts(decoded, path)?;
         let all = self.bronze["_offset"].as_primitive::<Int64Type>().values();

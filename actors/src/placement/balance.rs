@@ -142,13 +142,15 @@ impl Round<'_, '_> {
         scope: MoveScope,
     ) -> Option<(usize, usize)> {
         let smallest = self.held[from].range(scope.up_to(u64::MAX)).next()?;
-        let (plan, busy) = (&self.plan, self.plan.level(from));
+        let plan = &self.plan;
+        let busy = self.plan.level(from);
         let mut idle =
             levels.iter().map(|(_, to)| *to).take_while(|to| is_imbalanced(busy, plan.level(*to)));
         let to = idle.find(|to| {
             smallest.2 as f64 <= max_movable_weight(busy, plan.level(*to), plan.capacity[*to])
         })?;
-        let (idle, capacity) = (plan.level(to), plan.capacity[to]);
+        let idle = plan.level(to);
+        let capacity = plan.capacity[to];
         // Move enough to bring either node to the mean, or a small step if one is already there.
         // This avoids overshooting.
         let step = busy * TOLERANCE / 4.0;

@@ -60,7 +60,8 @@ pub fn check_move_limit(
         problem.nodes.iter().any(|n| Some(n.id) == unit.at && choices.allow(n, unit))
     };
     let moved: BTreeSet<UnitId> = solution.moves.iter().map(|m| m.0).collect();
-    let (mut had_to, mut need_not) = (0, 0);
+    let mut had_to = 0;
+    let mut need_not = 0;
     for unit in problem.units.iter().filter(|u| u.at.is_some() && moved.contains(&u.id)) {
         *(if may_stay(unit) { &mut need_not } else { &mut had_to }) += 1;
     }
@@ -82,7 +83,9 @@ pub fn is_even(problem: &Problem) -> Result<(), String> {
                 && *weight as f64 <= balance::max_movable_weight(busy, idle, plan.capacity[**to])
         };
         if let Some(to) = plan.pools[pool].iter().find(takes) {
-            let (id, from, to) = (plan.units[unit].id, plan.nodes[from].id, plan.nodes[*to].id);
+            let id = plan.units[unit].id;
+            let from = plan.nodes[from].id;
+            let to = plan.nodes[*to].id;
             return Err(format!("{id:?} should move from {from} (level {busy}) to {to}"));
         }
     }

@@ -38,13 +38,15 @@ fn fold(problem: &mut Problem, feeds: &[Feed], mut limit: usize) -> HashMap<Unit
     let Problem { nodes, units } = problem;
     let nodes: Vec<&PlacementNode> = nodes.iter().collect();
     let positions: HashMap<_, _> = units.iter().enumerate().map(|(n, u)| (u.id, n)).collect();
-    let (mut followers, mut pools) = (HashMap::new(), HashMap::new());
+    let mut followers = HashMap::new();
+    let mut pools = HashMap::new();
     for feed in feeds {
         let (Some(&s), Some(&b)) = (positions.get(&feed.shard), positions.get(&feed.follower))
         else {
             continue;
         };
-        let (shard, follower) = (&units[s], &units[b]);
+        let shard = &units[s];
+        let follower = &units[b];
         let constraints = (shard.wants.clone(), shard.refused_by.clone(), follower.wants.clone());
         let can_share =
             *pools.entry(constraints).or_insert_with(|| share_pool(&nodes, shard, follower));
@@ -62,7 +64,8 @@ fn fold(problem: &mut Problem, feeds: &[Feed], mut limit: usize) -> HashMap<Unit
         };
         if follows {
             let is_pinned = shard.is_pinned || follower.is_pinned;
-            (units[s].at, units[s].load) = (shard.at.or(follower.at), shard.load + follower.load);
+            units[s].at = shard.at.or(follower.at);
+            units[s].load = shard.load + follower.load;
             units[s].is_pinned = is_pinned;
             followers.insert(feed.follower, feed.shard);
         }

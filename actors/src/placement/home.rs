@@ -57,7 +57,8 @@ mod tests {
 
     #[test]
     fn node_failure_redistributes_only_its_tenants() {
-        let (before, after) = (homes(&[1, 2, 3, 4, 5]), homes(&[1, 2, 4, 5]));
+        let before = homes(&[1, 2, 3, 4, 5]);
+        let after = homes(&[1, 2, 4, 5]);
         let mut gained = [0; 6];
         for (before, after) in before.iter().zip(&after) {
             if *before == Some(NodeId(3)) {

@@ -67,7 +67,9 @@ mod tests {
 
     #[test]
     fn reports_a_steady_rate_and_discards_idle_units() {
-        let (loads, unit, begun) = (Loads::default(), UnitId::Shard(ShardId(1)), Instant::now());
+        let loads = Loads::default();
+        let unit = UnitId::Shard(ShardId(1));
+        let begun = Instant::now();
         let mut now = begun;
         while now < begun + 10 * HALF_LIFE {
             now += Duration::from_millis(500);

@@ -144,7 +144,8 @@ impl<'p, 'a> PoolFiller<'p, 'a> {
                 open.max_by_key(|(n, there)| (**there, Reverse(**n))).map_or(idlest, |(n, _)| *n),
             );
         }
-        let (mut there, mut in_zone) = (vec![0; self.zones.len()], vec![0; self.zones.len()]);
+        let mut there = vec![0; self.zones.len()];
+        let mut in_zone = vec![0; self.zones.len()];
         for (node, weight) in on {
             there[*node] = *weight;
             in_zone[self.zones[*node]] += weight;
@@ -158,7 +159,9 @@ impl<'p, 'a> PoolFiller<'p, 'a> {
 
 /// Returns the level reached by adding this weight to the idlest nodes (water filling).
 fn water_level(plan: &Plan<'_>, levels: &BTreeSet<(u64, usize)>, poured: u64) -> f64 {
-    let (mut load, mut capacity, mut level) = (poured, 0.0, f64::INFINITY);
+    let mut load = poured;
+    let mut capacity = 0.0;
+    let mut level = f64::INFINITY;
     for (_, node) in levels {
         if plan.level(*node) >= level {
             break;

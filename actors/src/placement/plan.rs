@@ -122,7 +122,9 @@ fn pools(
     nodes: &[&PlacementNode],
     units: &[&PlacementUnit],
 ) -> (Vec<Vec<usize>>, Vec<Result<usize, Unplaced>>) {
-    let (mut pools, mut known, mut cache) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
+    let mut pools = Vec::new();
+    let mut known = BTreeMap::new();
+    let mut cache = BTreeMap::new();
     let pool = units
         .iter()
         .map(|unit| {

@@ -172,11 +172,13 @@ impl Search {
         };
         let wanted: BTreeSet<u64> = blocks.iter().flat_map(around).collect();
         let wanted = ranges(&wanted.into_iter().collect::<Vec<_>>());
-        let (mut others, mut files) = (BTreeMap::new(), BTreeMap::new());
+        let mut others = BTreeMap::new();
+        let mut files = BTreeMap::new();
         for file in readable_files(services, shard, &wanted).await? {
             for line in rows(services, &file, &wanted).await?.iter().flat_map(lines) {
                 let Line { offset, position, .. } = line;
-                let (file, text) = (self.file(line.file), xxh3_64(line.text));
+                let file = self.file(line.file);
+                let text = xxh3_64(line.text);
                 if !offsets.contains(&offset) {
                     others.insert(offset, (xxh3_64(line.file.as_bytes()), position, file ^ text));
                     continue;
@@ -209,7 +211,8 @@ impl Search {
         shard: ShardId,
         other: &Shard,
     ) -> Result<Vec<Range<u64>>, WorkError> {
-        let (mut windows, mut known) = (Vec::<Range<u64>>::new(), (CommitSeq(0), 0));
+        let mut windows = Vec::<Range<u64>>::new();
+        let mut known = (CommitSeq(0), 0);
         for line in &mut self.rejected {
             line.later = line.offset + 1;
             if other.id != shard {
@@ -264,7 +267,8 @@ impl Search {
         if line.file != self.reading.file || line.position <= self.reading.position {
             self.end_reading();
             line.file.clone_into(&mut self.reading.file);
-            (self.reading.first_offset, self.reading.first_position) = (line.offset, line.position);
+            self.reading.first_offset = line.offset;
+            self.reading.first_position = line.position;
         }
         self.reading.position = line.position;
         self.bytes += line.text.len() + line.file.len();
@@ -300,7 +304,8 @@ impl Search {
 
 /// Returns a shard's first offset after a commit.
 fn first_after(view: &View<'_>, shard: &Shard, commit: CommitSeq) -> Result<u64, WorkError> {
-    let (mut low, mut high) = (view.first_retained(shard.id)?, shard.next_offset);
+    let mut low = view.first_retained(shard.id)?;
+    let mut high = shard.next_offset;
     while low < high {
         let offset = low + (high - low) / 2;
         match view.commit_of(RecordAddress { shard: shard.id, offset })?.seq > commit {

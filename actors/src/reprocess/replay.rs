@@ -100,7 +100,8 @@ async fn replay_as(
     if first != run.to_string() {
         return first.parse();
     }
-    let (services, principal) = (Arc::clone(services), by.principal);
+    let services = Arc::clone(services);
+    let principal = by.principal;
     // Spawn a task so that a disconnecting caller cannot leave the run open.
     let work = services.work.spawn({
         let services = Arc::clone(&services);
@@ -139,7 +140,8 @@ async fn run_replay(
 #[boxed]
 pub async fn end_interrupted(services: &Services, node: NodeId) -> Result<(), Error> {
     for run in interrupted(services, node)? {
-        let (tenant, id) = (run.tenant_id, run.id);
+        let tenant = run.tenant_id;
+        let id = run.id;
         let error = Some(
             format!(
                 "the node stopped during the replay after committing {} records; replay the \
@@ -222,7 +224,8 @@ async fn replay_shard(
     let now = now_us();
     let mut counts = StreamCounts::default();
     let mut entities: BTreeMap<String, EntityCounts> = BTreeMap::new();
-    let (mut quality, mut dead_letters) = (Vec::new(), Vec::new());
+    let mut quality = Vec::new();
+    let mut dead_letters = Vec::new();
     let wanted = crate::supervision::merge::from_bronze::ranges(&offsets);
     let files =
         crate::supervision::merge::from_bronze::bronze_files(services, shard, &wanted).await?;

@@ -124,7 +124,8 @@ impl Selection {
         let (mut withdrawn, mut log, upto) = {
             let view = services.catalog.view();
             // The loads of a child table are logged with its parent.
-            let (mut id, mut since) = (table.id, unreadable.operation);
+            let mut id = table.id;
+            let mut since = unreadable.operation;
             if let Some(child) = entity.filter(|entity| entity.list().is_some()) {
                 let root = view.table_by_name(table.tenant_id, Layer::Silver, child.root().table());
                 if let Some(root) = root? {
@@ -132,7 +133,8 @@ impl Selection {
                     since = view.unreadable(&root, &view.withdrawn_from(&root)?)?.operation;
                 }
             }
-            let (first, last) = ((id, since), (id, u64::MAX));
+            let first = (id, since);
+            let last = (id, u64::MAX);
             let log = view.between::<Operations>(&first, &last, usize::MAX)?;
             let log: Vec<Operation> = log.into_iter().rev().map(|(_, of)| of).collect();
             (view.withdrawn_from(table)?, log, view.last_commit()?)
@@ -252,7 +254,8 @@ impl Selection {
             let columns =
                 rows.column_by_name("_source_key").zip(rows.column_by_name("_address_offset"));
             let Some((keys, offsets)) = columns else { continue };
-            let (keys, offsets) = (keys.as_string::<i32>(), offsets.as_primitive::<Int64Type>());
+            let keys = keys.as_string::<i32>();
+            let offsets = offsets.as_primitive::<Int64Type>();
             for (row, operation) in operations.iter_mut().enumerate() {
                 let address = RecordAddress { shard, offset: offsets.value(row) as u64 };
                 if self.supersedes(address, keys.value(row)) {

@@ -234,8 +234,8 @@ async fn rebuild_and_compare(
         let compared = read.fetch_add(rows, Ordering::Relaxed) + rows;
         progress.send_replace(Progress { compared, ..base });
     };
-    let (ours, theirs) =
-        (Side { context: &live, state: &pinned.state }, Side { context: &rebuilt, state: &state });
+    let ours = Side { context: &live, state: &pinned.state };
+    let theirs = Side { context: &rebuilt, state: &state };
     report.comparison = compare(ours, theirs, &on_read).await?;
     // Outcomes depend on all earlier records.
     if retained.is_none() {
@@ -312,7 +312,9 @@ fn compare_outcomes(
     outcomes: &[(CommitSeq, OutcomeCounts)],
     out: &mut Comparison,
 ) -> Result<(), WorkError> {
-    let (table, bucket, watermark) = (pinned.table.id, pinned.state.bucket, pinned.state.watermark);
+    let table = pinned.table.id;
+    let bucket = pinned.state.bucket;
+    let watermark = pinned.state.watermark;
     // A table starts at the commit that was current when it was created.
     let mut reached = None;
     // Outcomes recorded before the last rebuild no longer apply.
@@ -339,7 +341,8 @@ fn compare_outcomes(
             if reached.is_some_and(|r| r != commit.from) || now != commit.outcomes && !is_erased {
                 out.fault(describe_outcome_mismatch(&commit, &now));
             }
-            (at, reached) = (end, Some(commit.to));
+            at = end;
+            reached = Some(commit.to);
         }
     }
     if let Some(reached) = reached.filter(|r| *r != watermark) {

@@ -62,7 +62,9 @@ impl LiveKeys {
         connector: (TenantId, ConnectorId),
         request: Rows<'_>,
     ) -> Result<Self> {
-        let (view, mut files, mut own) = (catalog.view(), Vec::new(), Vec::new());
+        let view = catalog.view();
+        let mut files = Vec::new();
+        let mut own = Vec::new();
         for (_, table) in view.scan::<Tables>(&(connector.0, Layer::Silver))? {
             // A data subscription never replaces the row of another source.
             let streams = table.streams.iter().filter(|of| !SourceKind::is_data_subscription(of));
@@ -106,7 +108,8 @@ impl LiveKeys {
     /// Returns the last rejected record of each key in the selected shards, the newest files first.
     pub async fn rejected(&mut self) -> Result<HashMap<String, RecordAddress>> {
         self.include_rejected().await?;
-        let (mut files, none) = (std::mem::take(&mut self.letters), RoaringTreemap::new());
+        let mut files = std::mem::take(&mut self.letters);
+        let none = RoaringTreemap::new();
         files.sort_unstable_by_key(|file| Reverse(file.id));
         let mut found: HashMap<String, RecordAddress> = HashMap::new();
         for file in files {
@@ -114,7 +117,8 @@ impl LiveKeys {
                 Box::pin(live_rows(&self.store, &file, &none, Some(&LETTER_COLUMNS))).await?;
             while let Some(batch) = batches.try_next().await? {
                 let numbers = |name: &str| batch[name].as_primitive::<Int64Type>().clone();
-                let (shards, offsets) = (numbers("address_shard"), numbers("address_offset"));
+                let shards = numbers("address_shard");
+                let offsets = numbers("address_offset");
                 for (row, key) in batch["source_key"].as_string::<i32>().iter().enumerate() {
                     let shard = ShardId(shards.value(row) as u64);
                     let address = RecordAddress { shard, offset: offsets.value(row) as u64 };
@@ -157,7 +161,8 @@ impl LiveKeys {
 
     /// Starts the scan again.
     pub fn rewind(&mut self) {
-        (self.opened, self.batches) = (0, stream::empty().boxed());
+        self.opened = 0;
+        self.batches = stream::empty().boxed();
     }
 
     /// Returns whether the scan ended at a row of another stream. Its keys must then be discarded,
@@ -216,7 +221,8 @@ impl LiveKeys {
                 Some(rest) if rest.starts_with('/') => Some(&rest[1..]),
                 _ => continue,
             };
-            let (key, version) = (keys.value(row), versions.value(row));
+            let key = keys.value(row);
+            let version = versions.value(row);
             match (self.writer(ShardId(shards.value(row) as u64))?, below) {
                 (Writer::Selected, None) => visit(key, version),
                 (Writer::Selected, Some(scope)) => visit(&format!("{scope}/{key}"), version),

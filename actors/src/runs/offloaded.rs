@@ -52,7 +52,8 @@ impl OffloadedSource {
         T: Send + 'static,
         F: Future<Output = Result<T, SourceError>> + Send + 'static,
     {
-        let (source, started) = (self.source.get(MAX_AGE).await?, Instant::now());
+        let source = self.source.get(MAX_AGE).await?;
+        let started = Instant::now();
         let first = call.clone()(source);
         let error = match self.run(first).await {
             Err(e @ (SourceError::Fatal(_) | SourceError::Persistent(_))) => e,

@@ -73,7 +73,8 @@ impl CatalogSecrets {
         }
         let version = old.as_ref().map_or(0, |old| old.version);
         let new = new.map(|new| self.keys.seal(self.tenant, self.connector, field, version, new));
-        let (key, new) = ((self.tenant, self.connector, field.to_owned()), new.transpose()?);
+        let key = (self.tenant, self.connector, field.to_owned());
+        let new = new.transpose()?;
         let command = Command::SwapSecret(SwapSecret { key, old, new });
         self.catalog.propose("node", command).await.map_err(Error::from)?;
         Ok(true)

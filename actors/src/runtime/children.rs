@@ -171,7 +171,8 @@ mod tests {
 
     #[test]
     fn interruptions_do_not_count_as_failures() {
-        let (mut children, policy) = (Children::<u8, ()>::default(), RestartPolicy::default());
+        let mut children = Children::<u8, ()>::default();
+        let policy = RestartPolicy::default();
         assert!(matches!(
             children.record_failure(&1, "it failed", false, &policy),
             Verdict::Restart(_)
@@ -191,7 +192,8 @@ mod tests {
 
     #[test]
     fn deferred_child_keeps_its_failure_history() {
-        let (mut children, policy) = (Children::<u8, ()>::default(), RestartPolicy::default());
+        let mut children = Children::<u8, ()>::default();
+        let policy = RestartPolicy::default();
         while !matches!(children.record_failure(&1, "again", false, &policy), Verdict::Broken) {
             children.wake(&1);
         }

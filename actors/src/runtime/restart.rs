@@ -85,7 +85,8 @@ mod tests {
     fn retries_for_between_one_and_ten_minutes() {
         let policy = RestartPolicy::default();
         for _ in 0..100 {
-            let (start, mut history) = (Instant::now(), History::default());
+            let start = Instant::now();
+            let mut history = History::default();
             let mut now = start;
             // Immediate failures are the worst case, since only the backoff takes time.
             while let Verdict::Restart(wait) = policy.decide(&mut history, now) {

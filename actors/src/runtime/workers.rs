@@ -118,7 +118,8 @@ impl Workers {
         was_busy: bool,
         mut work: BoxFuture<'static, T>,
     ) -> Slice<T> {
-        let (mut is_busy, mut gate) = (was_busy, self.shares.of(tenant).gate());
+        let mut is_busy = was_busy;
+        let mut gate = self.shares.of(tenant).gate();
         let done = poll_fn(|context| {
             if is_busy != was_busy {
                 return Poll::Ready(None);

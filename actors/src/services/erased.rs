@@ -26,7 +26,8 @@ impl Subject {
         tenant: TenantId,
         terms: &[SubjectTerm],
     ) -> Result<Self, Error> {
-        let (key, packs) = (ErasureKey::open(services, tenant)?, pinned_packs(services, tenant)?);
+        let key = ErasureKey::open(services, tenant)?;
+        let packs = pinned_packs(services, tenant)?;
         Ok(Self::of(&key, terms, packs.iter().map(|pack| &**pack)))
     }
 }
@@ -61,7 +62,9 @@ pub fn people(services: &Services, tenant: TenantId) -> Result<Option<Arc<Subjec
         return Ok(Some(known));
     }
     let renamings = renamings(services, tenant)?;
-    let (mut terms, mut keys, mut active) = (Vec::new(), Vec::new(), HashSet::new());
+    let mut terms = Vec::new();
+    let mut keys = Vec::new();
+    let mut active = HashSet::new();
     services.catalog.each::<SubjectErasures>(&tenant, |_, request| {
         if !request.is_lifted {
             active.insert(request.number);

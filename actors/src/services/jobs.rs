@@ -78,7 +78,9 @@ pub async fn run<J: TenantJob>(services: Arc<Services>, job: J) {
 }
 
 async fn schedule<J: TenantJob>(services: Arc<Services>, job: Arc<J>) {
-    let (name, cadence, stop) = (job.name(), job.cadence(), services.stop_fetching.clone());
+    let name = job.name();
+    let cadence = job.cadence();
+    let stop = services.stop_fetching.clone();
     let job = OnNode { services, job, seen: 0, seen_at: 0, latest: 0, avoided: BTreeSet::new() };
     stop.run_until_cancelled(schedule::run(name, cadence, job)).await;
 }
@@ -108,7 +110,8 @@ impl<J: TenantJob> OnNode<J> {
                 return Ok(());
             }
         }
-        (self.seen_at, self.latest) = (now, clock);
+        self.seen_at = now;
+        self.latest = clock;
         let (version, changed) = {
             let view = catalog.view();
             (view.version()?, view.store().tenants_changed_after(self.seen))
@@ -152,7 +155,8 @@ impl<J: TenantJob> Job for OnNode<J> {
     }
 
     fn changed(&self) -> BoxFuture<'static, ()> {
-        let (mut versions, seen) = (self.services.catalog.store().subscribe(), self.seen);
+        let mut versions = self.services.catalog.store().subscribe();
+        let seen = self.seen;
         let is_urgent = self.job.is_urgent();
         Box::pin(async move {
             if !is_urgent || versions.wait_for(|version| *version != seen).await.is_err() {

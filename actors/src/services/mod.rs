@@ -248,7 +248,8 @@ impl Services {
     /// briefly overlap. The predicate captures the membership, so it is safe to call while holding
     /// a catalog view.
     pub fn homes(&self) -> impl Fn(TenantId) -> bool + Send + Sync + 'static + use<> {
-        let (me, members) = (self.node, self.catalog.view().members());
+        let me = self.node;
+        let members = self.catalog.view().members();
         let avoided = self.outages.avoided();
         let candidates = members.map(|members| home_candidates(&members, &avoided));
         // If in doubt, run the job: a duplicate is safer than an omission.

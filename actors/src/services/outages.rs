@@ -140,7 +140,8 @@ impl Outages {
         let mut tenants = self.tenants.lock();
         let outage =
             tenants.entry(tenant).or_insert_with(|| Outage::new(since.unwrap_or(now), why));
-        (outage.failed, outage.why) = (now, why.to_owned());
+        outage.failed = now;
+        outage.why = why.to_owned();
         self.any.store(true, Ordering::Release);
         (now.saturating_duration_since(outage.since) / 4).clamp(PAUSE_MIN, PAUSE_MAX)
     }
@@ -205,7 +206,8 @@ impl Outages {
     pub fn problem(&self, viewer: Option<TenantId>) -> Option<String> {
         self.unreadable()
             .or_else(|| {
-                let (tenants, now) = (self.tenants.lock(), Instant::now());
+                let tenants = self.tenants.lock();
+                let now = Instant::now();
                 let lasts = |outage: &&Outage| {
                     outage.is_reported || outage.alert_action(now) == AlertAction::Raise
                 };
@@ -225,7 +227,8 @@ impl Outages {
         tenants.retain(|tenant, outage| match outage.alert_action(now) {
             AlertAction::Nothing => true,
             AlertAction::Raise => {
-                (outage.is_reported, outage.reported) = (true, now);
+                outage.is_reported = true;
+                outage.reported = now;
                 let message = format!(
                     "the lake cannot be written: {}; runs are waiting and will resume \
                      automatically",
@@ -395,7 +398,9 @@ mod tests {
 
     #[test]
     fn an_outage_has_two_alerts_and_a_short_one_none() {
-        let (outages, tenant, begun) = (Outages::default(), TenantId::generate(), Instant::now());
+        let outages = Outages::default();
+        let tenant = TenantId::generate();
+        let begun = Instant::now();
         let after = |s: u64| begun + Duration::from_secs(s);
         assert_eq!(outages.record_failure(tenant, "full"), PAUSE_MIN);
         assert!(outages.problem(None).is_none());
@@ -417,8 +422,9 @@ mod tests {
 
     #[test]
     fn cause_is_hidden_from_other_tenants() {
-        let (outages, own, other) =
-            (Outages::default(), TenantId::generate(), TenantId::generate());
+        let outages = Outages::default();
+        let own = TenantId::generate();
+        let other = TenantId::generate();
         outages.record_failure(own, "writing its file");
         outages.tenants.lock().get_mut(&own).unwrap().is_reported = true;
         let reported = |viewer| outages.problem(viewer).unwrap();
@@ -428,7 +434,9 @@ mod tests {
 
     #[test]
     fn reports_the_end_of_an_outage_after_a_restart() {
-        let (outages, tenant, begun) = (Outages::default(), TenantId::generate(), Instant::now());
+        let outages = Outages::default();
+        let tenant = TenantId::generate();
+        let begun = Instant::now();
         outages.take_over([tenant], begun);
         assert!(outages.due(begun + Duration::from_secs(60)).is_empty());
         assert_eq!(kinds(&outages.due(begun + EXPIRY + Duration::from_secs(1))), [LAKE_AVAILABLE]);

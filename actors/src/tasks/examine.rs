@@ -103,8 +103,10 @@ async fn examine(
 ) -> Result<Option<Findings>, WorkError> {
     // Inference reads only the payloads.
     let batch = RawBatch { location: None, key: None, ..batch };
-    let (services, tenant) = (&slots.services, slots.tenant);
-    let (from, batch) = (&from, &batch);
+    let services = &slots.services;
+    let tenant = slots.tenant;
+    let from = &from;
+    let batch = &batch;
     let there = |node| async move {
         let request = Request { bytes: batch.bytes() };
         let Some(mut call) = open(services, node, tenant, Task::Examine, &request).await? else {
@@ -145,7 +147,8 @@ pub(crate) async fn serve(
         return call.send(&Answer::Declined).await;
     };
     call.send(&Answer::Accepted).await?;
-    let (from, batch) = (call.receive().await?, call.receive_records().await?);
+    let from = call.receive().await?;
+    let batch = call.receive_records().await?;
     lakewright_storage::crash::point("split.examine");
     call.send(&examine_here(&services, tenant, from, batch).await?).await
 }

@@ -97,7 +97,8 @@ impl Slots {
 
     /// Chooses the idlest of the other nodes. This one comes last, because it also reads the input.
     fn occupy(&self, others: Vec<NodeId>) -> Option<NodeId> {
-        let (mut running, cores) = (self.running.lock(), self.services.options.splits_per_node);
+        let mut running = self.running.lock();
+        let cores = self.services.options.splits_per_node;
         let count = |node: &NodeId| running.get(node).copied().unwrap_or(0);
         let other = others.into_iter().min_by_key(count).filter(|n| count(n) < cores + IN_TRANSIT);
         let node = other.or(Some(self.services.node).filter(|own| count(own) < cores))?;

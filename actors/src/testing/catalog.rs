@@ -107,10 +107,9 @@ impl World {
     pub async fn pin(&self, text: &str) -> Vec<TableId> {
         let files = vec![("entities.yaml".to_owned(), text.as_bytes().to_vec())];
         let pack = lakewright_storage::pack::Pack::parse(&files).unwrap();
-        let (hash, tables) = (
-            pack.hash().to_owned(),
-            tables::plan(&self.catalog.view(), tenant(), &pack, &Default::default()).unwrap().0,
-        );
+        let hash = pack.hash().to_owned();
+        let tables =
+            tables::plan(&self.catalog.view(), tenant(), &pack, &Default::default()).unwrap().0;
         let files = files.into_iter().map(|(path, content)| PackFile { path, content }).collect();
         self.done(Command::PutPack(Pack {
             hash: hash.clone(),
@@ -181,7 +180,8 @@ impl World {
             created_at: 0,
             version: 0,
         };
-        let (connector_id, run) = (connector.id, RunId::generate());
+        let connector_id = connector.id;
+        let run = RunId::generate();
         self.done(Command::CreateConnector { connector, secrets: vec![] }).await;
         let tables = self.pin(PACK).await;
         let start = Command::StartRun {

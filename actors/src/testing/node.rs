@@ -298,8 +298,8 @@ impl World {
     }
 
     pub fn engine(&self) -> QueryEngine {
-        let (s, options) =
-            (&self.services, QueryOptions { partitions: 1, ..QueryOptions::default() });
+        let s = &self.services;
+        let options = QueryOptions { partitions: 1, ..QueryOptions::default() };
         let deletes = Arc::new(StoredDeletes(s.store.clone()));
         QueryEngine::new(
             s.catalog.clone(),
@@ -377,7 +377,8 @@ fn tenant_record(slug: &str) -> Tenant {
 
 /// The first command of a cluster.
 pub fn init() -> Command {
-    let (system, user_id) = (tenant_record("system"), UserId::generate());
+    let system = tenant_record("system");
+    let user_id = UserId::generate();
     let token = Token {
         id: TokenId::generate(),
         tenant_id: system.id,

@@ -122,7 +122,8 @@ impl Displaced {
         if address.offset < services.catalog.view().first_retained(address.shard)? {
             return Err(refusal("it has expired from Bronze; load the corrected file instead"));
         }
-        let (mut records, mut position) = (RecordSet::default(), String::new());
+        let mut records = RecordSet::default();
+        let mut position = String::new();
         records.insert(address.shard, &(address.offset..address.offset + 1).into());
         let read = |_: RecordAddress, own: &str| own.clone_into(&mut position);
         Box::pin(texts(services, &records, "_source_key", read)).await?;

@@ -49,7 +49,8 @@ pub fn left_out(view: &View<'_>, table: &Table) -> Result<Vec<Delivery>, Error> 
 
 /// Returns whether a later delivery of the same file is in effect.
 pub(super) fn has_successor(view: &View<'_>, of: &Delivery) -> Result<bool, Error> {
-    let (from, withdrawn) = ((of.shard, of.number + 1), view.withdrawn(of.shard)?);
+    let from = (of.shard, of.number + 1);
+    let withdrawn = view.withdrawn(of.shard)?;
     let later = view.between::<Deliveries>(&from, &(of.shard, u64::MAX), usize::MAX)?;
     Ok(later.iter().any(|(_, later)| {
         later.file.name == of.file.name && !later.offsets.without(&withdrawn).is_empty()
@@ -63,7 +64,8 @@ pub(super) fn corrected_again(
     table: &Table,
     operation: &Operation,
 ) -> Result<Option<String>, Error> {
-    let (withdrawn, mut own) = (view.withdrawn_from(table)?, std::collections::HashMap::new());
+    let withdrawn = view.withdrawn_from(table)?;
+    let mut own = std::collections::HashMap::new();
     for of in view.deliveries_to(table)? {
         let is_loaded = view.get::<Shards>(&of.shard)?.is_some_and(|shard| shard.is_loaded);
         let name = if is_loaded {
@@ -71,7 +73,8 @@ pub(super) fn corrected_again(
         } else {
             without_number(&of.file.name).to_owned()
         };
-        let (name, records) = (file_name(&name).to_owned(), of.records());
+        let name = file_name(&name).to_owned();
+        let records = of.records();
         if records.without(&operation.records).is_empty() {
             own.insert(name, of.file.name);
         } else if own.get(&name).is_some_and(|location| *location != of.file.name)
@@ -95,7 +98,8 @@ pub(super) fn earlier(view: &View<'_>, table: &Table, of: &Delivery) -> Result<R
     records.insert(of.shard, &(0..first.start).into());
     for (shard, offsets) in view.scope_records(table, &connector)?.shards() {
         let end = offsets.ranges().last().map_or(0, |all| all.end);
-        let (mut low, mut high) = (view.first_retained(*shard)?, end);
+        let mut low = view.first_retained(*shard)?;
+        let mut high = end;
         while low < high {
             let offset = u64::midpoint(low, high);
             match view.commit_of(RecordAddress { shard: *shard, offset })?.seq < own {
@@ -128,7 +132,8 @@ impl Log {
 
     /// Describes a delivery as an operation. A held one is like one that was undone.
     pub fn describe(&self, delivery: &Delivery) -> Operation {
-        let (id, followed) = (delivery.id(), delivery.followed.as_ref());
+        let id = delivery.id();
+        let followed = delivery.followed.as_ref();
         let logged = self.operations.iter().find(|of| of.id == id).cloned();
         let mut operation = logged.unwrap_or_else(|| Operation {
             // The other files of its first commit count as later ones.
@@ -161,7 +166,8 @@ impl Log {
 
     /// Like [`Self::describe`], but the only file of a load stands for the load and its columns.
     pub fn operation_of(&self, delivery: &Delivery) -> Operation {
-        let (own, records) = (self.describe(delivery), delivery.records());
+        let own = self.describe(delivery);
+        let records = delivery.records();
         let load = self.operations.iter().find(|of| {
             of.kind != OperationKind::Run && of.records == records && own.state == State::Committed
         });
@@ -178,7 +184,8 @@ impl Log {
         if Delivery::key_of(whole.id).is_some() {
             return self.is_in_effect(whole);
         }
-        let (mut records, had_records) = (whole.records.clone(), !whole.records.is_empty());
+        let mut records = whole.records.clone();
+        let had_records = !whole.records.is_empty();
         for part in self.operations.iter().filter(|of| Delivery::key_of(of.id).is_some()) {
             if part.state != State::Committed {
                 records = records.without(&part.records);

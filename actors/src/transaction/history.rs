@@ -18,7 +18,8 @@ pub fn loads(view: &View<'_>, tenant: TenantId, table: &str) -> Result<Vec<Opera
     let mut loads = Vec::new();
     let Some(table) = view.table_by_name(tenant, Layer::Silver, table)? else { return Ok(loads) };
     let withdrawn = view.withdrawn_from(&table)?;
-    let (mut undone, mut replaced) = (Vec::<Operation>::new(), RecordSet::default());
+    let mut undone = Vec::<Operation>::new();
+    let mut replaced = RecordSet::default();
     for operation in view.operations(table.id) {
         let mut operation = operation?;
         // The entry of a delivery is always later than that of its load.
@@ -99,15 +100,16 @@ pub fn history(
             }
         }
     }
-    let (view, mut held) = (services.catalog.view(), Vec::new());
+    let view = services.catalog.view();
+    let mut held = Vec::new();
     let log = Log::read(&view, table)?;
     for (age, delivery) in log.deliveries.iter().rev().enumerate() {
         let logged = found.iter().position(|of| of.id == delivery.id()).map(|at| found.remove(at));
         if delivery.question.is_some() {
             held.push(log.describe(delivery));
         } else if age < limit || logged.is_some() {
-            let (own, run) =
-                (log.describe(delivery), view.surviving_run(table.tenant_id, delivery.run)?);
+            let own = log.describe(delivery);
+            let run = view.surviving_run(table.tenant_id, delivery.run)?;
             let is_listed = has_files || run.is_some_and(|run| run.mode != RunMode::Batch);
             if logged.is_some() || is_listed && log.is_in_effect(&own) {
                 found.push(own);
@@ -159,7 +161,8 @@ fn run_at(view: &View<'_>, shard: &Shard, offset: u64) -> Result<Option<Run>, Er
 
 /// Returns the first retained offset of a scan or of a later one. Runs read a shard one at a time.
 fn first_of_scan(view: &View<'_>, shard: &Shard, scan: u64) -> Result<u64, Error> {
-    let (mut low, mut high) = (view.first_traceable(shard)?, shard.next_offset);
+    let mut low = view.first_traceable(shard)?;
+    let mut high = shard.next_offset;
     while low < high {
         let middle = u64::midpoint(low, high);
         match run_at(view, shard, middle)?.is_none_or(|run| run.scan < scan) {

@@ -71,7 +71,8 @@ pub async fn records_of_keys(
     keys: &HashSet<String>,
 ) -> Result<Option<RecordSet>, Error> {
     let withdrawn = services.catalog.view().withdrawn_from(table)?;
-    let (mut records, mut missing) = (RecordSet::default(), keys.clone());
+    let mut records = RecordSet::default();
+    let mut missing = keys.clone();
     let mut commits = Commits::of(services, table)?;
     while let Some(commit) = commits.next().await? {
         let mut own = OffsetSet::default();
@@ -116,7 +117,8 @@ async fn losses_among(
     only: Option<&Addresses>,
     is_strict: bool,
 ) -> Result<Vec<Loss>, Error> {
-    let (old, new) = (entity_of(packs[0], table)?, entity_of(packs[1], table)?);
+    let old = entity_of(packs[0], table)?;
+    let new = entity_of(packs[1], table)?;
     let renames: BTreeMap<String, String> = renamed_columns(old, new).into_iter().collect();
     let reading = |field: &FieldDef| (field.kind, field.on_error, format!("{:?}", field.source));
     let mut found = Vec::new();
@@ -132,7 +134,8 @@ async fn losses_among(
         return Ok(Vec::new());
     }
     let columns: Vec<String> = found.iter().map(|(name, _)| String::clone(name)).collect();
-    let (packs, mut commits) = (packs.map(Arc::clone), Commits::of(services, table)?);
+    let packs = packs.map(Arc::clone);
+    let mut commits = Commits::of(services, table)?;
     while let Some(commit) = commits.next().await? {
         let compare = |outputs: Vec<PipelineOutput>| {
             let rows = |at: usize| {
@@ -204,7 +207,8 @@ fn offsets(rows: &RecordBatch) -> &[i64] {
 
 /// Returns whether a value would lose leading zeros as a number, or precision as a float.
 fn loses_digits(values: &ArrayRef, row: usize, new: &ArrayRef) -> bool {
-    let (from, to) = (values.data_type(), new.data_type());
+    let from = values.data_type();
+    let to = new.data_type();
     if let Some(texts) = values.as_string_opt::<i32>() {
         return to.is_numeric() && matches!(texts.value(row).as_bytes(), [b'0', b'0'..=b'9', ..]);
     }

@@ -178,8 +178,10 @@ impl Transaction {
     /// connector's earlier records, which belonged to a dropped table.
     #[boxed]
     pub async fn pin(&mut self, hash: &str, connector: &Connector) -> Result<(), Error> {
-        let (services, tenant) = (&self.services, self.tenant);
-        let (tables, hash) = (pinned_tables(services, tenant, hash)?, hash.to_owned());
+        let services = &self.services;
+        let tenant = self.tenant;
+        let tables = pinned_tables(services, tenant, hash)?;
+        let hash = hash.to_owned();
         self.step(Step::Pin(hash, tables, connector.id)).await?;
         services.wait_for(|view| rebuilt(view, tenant, &self.table)).await
     }
@@ -199,7 +201,8 @@ impl Transaction {
         stream: &str,
         config: &Value,
     ) -> Result<RunId, Error> {
-        let (services, scope) = (&self.services, RunScope::Full);
+        let services = &self.services;
+        let scope = RunScope::Full;
         let run = services.catalog.view().next_run_id(self.tenant)?;
         let stored = services.catalog.view().get::<Connectors>(&(self.tenant, connector.id))?;
         let own = Connector {
@@ -218,7 +221,8 @@ impl Transaction {
         // Otherwise, a restore would adopt the run's records as if they had been committed.
         services.catalog.persist().await?;
         // The position of an earlier load would skip files, or parts of them.
-        let (tenant, name) = (self.tenant, stream.to_owned());
+        let tenant = self.tenant;
+        let name = stream.to_owned();
         let reset = Command::ResetStream { tenant, connector: connector.id, stream: name };
         services.catalog.propose(&self.principal, reset).await?;
         let start = Command::StartRun {
@@ -303,7 +307,8 @@ impl Transaction {
     #[boxed]
     pub async fn alter(self, hash: &str, renames: Vec<(String, String)>) -> Result<Effect, Error> {
         let (table, open) = self.state()?;
-        let (services, since) = (Arc::clone(&self.services), open.operation.started_at);
+        let services = Arc::clone(&self.services);
+        let since = open.operation.started_at;
         let operation = Operation {
             kind: OperationKind::Alter,
             pack_after: Some(hash.to_owned()),
@@ -357,7 +362,8 @@ impl Transaction {
     /// column change. A rebuild that fails has an alert.
     #[boxed]
     async fn await_children(&self) -> Result<(), Error> {
-        let (view, tenant) = (|| self.services.catalog.view(), self.tenant);
+        let view = || self.services.catalog.view();
+        let tenant = self.tenant;
         let Some(table) = view().table_by_name(tenant, Layer::Silver, &self.table)? else {
             return Ok(());
         };

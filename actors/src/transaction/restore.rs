@@ -242,8 +242,11 @@ async fn reinstate_table(
     let key = (table.tenant_id, table.name.as_str(), RunId::generate());
     let all = services.catalog.view().all_records(table)?;
     let before = services.catalog.view().withdrawn_from(table)?;
-    let (mut withdrawn, mut failed, mut pack) = (before.clone(), RecordSet::default(), None);
-    let (mut log, mut is_complete) = (Vec::<Operation>::new(), true);
+    let mut withdrawn = before.clone();
+    let mut failed = RecordSet::default();
+    let mut pack = None;
+    let mut log = Vec::<Operation>::new();
+    let mut is_complete = true;
     for mut entry in entries {
         let operation = &mut entry.operation;
         // A replacement whose own records are lost must not withdraw the old ones.
@@ -254,11 +257,12 @@ async fn reinstate_table(
                 &format!("the records of replacement {} are missing", operation.id),
             )
             .await?;
-            (is_complete, operation.state) = (false, OperationState::Open);
+            is_complete = false;
+            operation.state = OperationState::Open;
         }
         if operation.state == OperationState::Open {
-            (operation.state, operation.records) =
-                (OperationState::Failed, records_of(services, table, &operation.runs).await?);
+            operation.state = OperationState::Failed;
+            operation.records = records_of(services, table, &operation.runs).await?;
             failed = failed.with(&operation.records);
         }
         // Later records will reuse the offsets of those that were not recovered.
@@ -322,7 +326,8 @@ async fn records_of(
     table: &Table,
     runs: &[RunId],
 ) -> Result<RecordSet, Error> {
-    let (mut records, mut commits) = (RecordSet::default(), Commits::of(services, table)?);
+    let mut records = RecordSet::default();
+    let mut commits = Commits::of(services, table)?;
     while let Some(commit) = commits.next().await? {
         for (first, count) in offsets_of(&commit).into_iter().filter(|_| runs.contains(&commit.run))
         {

@@ -193,7 +193,8 @@ impl Comparison<'_> {
             unlisted = unlisted.without(&old.records());
         }
         // Only Bronze has the names of the files that have left the ledger.
-        let (mut found, mut last) = (Collected::default(), (String::new(), false));
+        let mut found = Collected::default();
+        let mut last = (String::new(), false);
         let compare = |record: RecordAddress, location: &str| {
             let file = location.rsplit_once('@').map_or(location, |(file, _)| file);
             if last.0 != file {
@@ -374,14 +375,16 @@ impl Transaction {
         let planned = async {
             let (table, open) = self.state()?;
             let exports = self.staged(&table, &open.operation, load.files)?;
-            let (services, own) = (&self.services, open.operation.records.clone());
+            let services = &self.services;
+            let own = open.operation.records.clone();
             let replaced =
                 replaced_by(services, &table, load.slice, &exports, &load.earlier, false);
             let Replaced { records: boundary, doubt } = Box::pin(replaced).await?;
             if let Some(why) = doubt {
                 return Err(conflict(format!("nothing was loaded, because {why}")));
             }
-            let (mut files, records) = (load.entries, own.without(&boundary));
+            let mut files = load.entries;
+            let records = own.without(&boundary);
             // The entry that stands for a long list, or for a URL, must also mark the load.
             files.resize(files.len().max(1), LoadedFile::default());
             files[0].export.get_or_insert_default();

@@ -58,7 +58,8 @@ fn named(view: &View<'_>, table: &Table, target: &Target) -> Result<Vec<Delivery
             if all.iter().any(is_exact) {
                 all.retain(is_exact);
             } else if let Some(other) = all.iter().find(|of| of.file.name != all[0].file.name) {
-                let (first, other) = (&all[0].file.name, &other.file.name);
+                let first = &all[0].file.name;
+                let other = &other.file.name;
                 return Err(conflict(format!(
                     "{name} may be {first} or {other}; give its full name"
                 )));

@@ -63,8 +63,8 @@ impl Trial {
             blocks: Arc::new(BlockCache::new(BLOCKS)),
             ..context
         };
-        let (rebuild, last) =
-            (Box::new(Rebuild::new(context.clone())), services.catalog.view().last_commit()?);
+        let rebuild = Box::new(Rebuild::new(context.clone()));
+        let last = services.catalog.view().last_commit()?;
         Ok(Self {
             context,
             rebuild,
@@ -139,7 +139,8 @@ impl Trial {
             }
         }
         if let Some(own) = replaced {
-            (selection.withdrawn, trial.replaces) = (selection.withdrawn.with(own), true);
+            selection.withdrawn = selection.withdrawn.with(own);
+            trial.replaces = true;
         }
         Box::pin(trial.build(&table, pack, &selection)).await?;
         Ok(trial)
@@ -200,7 +201,8 @@ impl Trial {
         let change = self.change(table, pack, selection);
         let Some(scope) = change.scope().await? else { return Ok(None) };
         let context = SilverContext { kept_upto: scope.kept_upto, ..self.context.clone() };
-        let (live, mut rebuild) = (&self.live, Box::new(Rebuild::new(context.clone())));
+        let live = &self.live;
+        let mut rebuild = Box::new(Rebuild::new(context.clone()));
         let mut reader = Reader::new(
             &self.area.0,
             table,
@@ -229,7 +231,8 @@ impl Trial {
         pack: &Arc<Pack>,
         selection: &Selection,
     ) -> Result<(), Error> {
-        let (services, withdrawn) = (&self.area.0, &selection.withdrawn);
+        let services = &self.area.0;
+        let withdrawn = &selection.withdrawn;
         let retained = selection.retained(&services.catalog.view(), table)?;
         if let Some(retained) = &retained {
             self.rebuild
@@ -279,7 +282,8 @@ impl Trial {
 
     async fn compare(self) -> Result<Effect, Error> {
         let (made, _) = Box::pin(self.rebuild.finish()).await?;
-        let (table, context) = (self.table.as_ref(), &self.context);
+        let table = self.table.as_ref();
+        let context = &self.context;
         let (found, _) = differences(table, context, (&self.live, &made), None, context).await?;
         Ok(found.effect(made.live_rows))
     }

@@ -179,11 +179,13 @@ impl Undo {
     }
 
     async fn reverse(tx: Transaction, operation: Operation, redo: bool) -> Result<Self, Error> {
-        let (services, (table, open)) = (&tx.services, tx.state()?);
+        let services = &tx.services;
+        let (table, open) = tx.state()?;
         let pack =
             services.packs.pack(&services.catalog, table.pack.as_deref().unwrap_or_default())?;
         if table.parent.is_some() && !operation.records.is_empty() {
-            let (name, parent) = (&table.name, entity_of(&pack, &table)?.root().table());
+            let name = &table.name;
+            let parent = entity_of(&pack, &table)?.root().table();
             return Err(conflict(format!(
                 "the rows of {name} follow those of {parent}; run the command on that table"
             )));
@@ -248,13 +250,16 @@ impl Undo {
 /// Applies what a shard has read in the place of earlier records.
 #[boxed]
 pub(super) async fn correct(services: &Arc<Services>, request: &Correction) -> Result<(), Error> {
-    let (tenant, name, kind) = (request.tenant, &request.table, records::OperationKind::Undo);
+    let tenant = request.tenant;
+    let name = &request.table;
+    let kind = records::OperationKind::Undo;
     let begin = || Transaction::begin(services, "node", tenant, name, kind, String::new());
     let delivery = match &request.successor {
         Successor::Delivery(id) => *id,
         Successor::Held => return rule::settle(services, "node", tenant, name).await,
         Successor::Empty(file, earlier) => {
-            let (kind, summary) = (records::OperationKind::Load, file.name.clone());
+            let kind = records::OperationKind::Load;
+            let summary = file.name.clone();
             let tx = Transaction::begin(services, "node", tenant, name, kind, summary).await?;
             return tx.commit_empty_export(file.clone(), earlier).await.map(drop);
         }
@@ -283,7 +288,8 @@ pub(super) async fn store_for(
     let files: Vec<_> = record.files.into_iter().map(|file| (file.path, file.content)).collect();
     let files = rename_table(&files, &table.subject, &table.name)?;
     let pack = Pack::parse(&files).map_err(|e| conflict(format!("pack {}: {e}", record.hash)))?;
-    let (hash, name) = (pack.hash().to_owned(), pack.name().to_owned());
+    let hash = pack.hash().to_owned();
+    let name = pack.name().to_owned();
     let known = services.catalog.view().get::<Packs>(&hash)?;
     let owners = [table.tenant_id, services.cluster.system_tenant];
     if known.is_none_or(|known| owners.iter().all(|owner| !known.tenants.contains(owner))) {

@@ -37,7 +37,8 @@ pub(crate) struct Registration {
 
 impl Registry {
     pub(crate) fn admit(&self, session: &mut SqlSession, limits: &Limits) -> Result<Registration> {
-        let (tenant, plan) = (session.user().tenant_id, session.user().plan);
+        let tenant = session.user().tenant_id;
+        let plan = session.user().plan;
         let of_plan = plan.max_connections.map_or(usize::MAX, |limit| limit as usize);
         let mut all = self.0.lock();
         let own = all.values().filter(|of| **of == tenant).count();
@@ -59,7 +60,8 @@ impl Registry {
                 break pid;
             }
         };
-        let (secret, (cancel, cancelled)) = (rand::random(), watch::channel(()));
+        let secret = rand::random();
+        let (cancel, cancelled) = watch::channel(());
         session.list(pid, secret, cancel);
         all.insert(pid, tenant);
         Ok(Registration { pid, secret, cancelled, registry: self.clone() })

@@ -53,7 +53,8 @@ pub(crate) struct Channel {
 impl Listener {
     /// Handles encryption requests.
     pub(crate) async fn negotiate(&self, mut tcp: TcpStream) -> Result<(Reader, Writer, Channel)> {
-        let (server, client) = (tcp.local_addr()?, tcp.peer_addr()?);
+        let server = tcp.local_addr()?;
+        let client = tcp.peer_addr()?;
         let plain = Channel { server, client, is_encrypted: false, end_point: None };
         let mut head = [0; 8];
         tcp.peek(&mut head).await?;
@@ -224,7 +225,9 @@ fn account(user: &str, database: &str) -> Option<Account> {
 
 /// Parses `-c name=value` and `--name=value`. A backslash escapes the next character.
 fn parse_switches(text: &str) -> Result<Vec<(String, String)>> {
-    let (mut words, mut word, mut chars) = (Vec::new(), String::new(), text.chars());
+    let mut words = Vec::new();
+    let mut word = String::new();
+    let mut chars = text.chars();
     while let Some(c) = chars.next() {
         match c {
             '\\' => word.extend(chars.next()),

@@ -165,7 +165,8 @@ impl SqlSession {
     }
 
     async fn drop_temporary(&mut self) -> Result<(), Error> {
-        let (before, after) = (self.draft(), self.draft().without_temporary());
+        let before = self.draft();
+        let after = self.draft().without_temporary();
         if *before != after {
             self.hold().await?;
             self.caller.transaction.state.lock().set_draft(Arc::new(after));
@@ -232,7 +233,8 @@ impl SqlSession {
             self.roll_back(start);
         }
         transaction.reads.finish();
-        let (session, mut state) = (&self.caller.state, transaction.state.lock());
+        let session = &self.caller.state;
+        let mut state = transaction.state.lock();
         if transaction.origin != Origin::Statement {
             session.transact(None, None);
         }

@@ -50,7 +50,8 @@ impl SqlSession {
 
     /// Prepares a Flight SQL transaction for its first change.
     pub(super) async fn hold(&self) -> Result<(), Error> {
-        let (service, transaction) = (&self.service, &self.caller.transaction);
+        let service = &self.service;
+        let transaction = &self.caller.transaction;
         let is_held = transaction.state.lock().hold.is_some();
         if !self.is_flight() || is_held || self.status() == Status::Idle {
             return Ok(());

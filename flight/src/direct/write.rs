@@ -34,7 +34,8 @@ impl FlightState {
         caller: &Caller,
         request: SessionRequest<'_>,
     ) -> Result<QuerySession, Error> {
-        let (session, draft) = (self.engine.open(caller.tenant_id, request)?, caller.draft());
+        let session = self.engine.open(caller.tenant_id, request)?;
+        let draft = caller.draft();
         match draft.is_transparent() {
             true => Ok(session),
             false => session.with_draft(draft.apply(&*session.views()?)?),
@@ -58,7 +59,8 @@ impl SqlSession {
         &self,
         statement: &WriteStatement,
     ) -> Result<Vec<lakewright_query::statement::Sql>, Error> {
-        let (service, caller) = (&self.service, self.current_caller()?);
+        let service = &self.service;
+        let caller = self.current_caller()?;
         let claims = service.new_claims(&caller, Use::Handle, String::new(), None, None);
         match caller.may_write {
             true => service.open_session(&caller, &claims, None, None)?.probes(statement),
@@ -75,7 +77,8 @@ impl SqlSession {
         if !statement.returns_rows() {
             return Ok(None);
         }
-        let (service, caller) = (&self.service, self.current_caller()?);
+        let service = &self.service;
+        let caller = self.current_caller()?;
         let claims = service.new_claims(&caller, Use::Handle, String::new(), None, None);
         let reader =
             service.open_session(&caller, &claims, Some(service.engine.version()?), None)?;
@@ -143,7 +146,8 @@ impl SqlSession {
 
     async fn write_one(&mut self, statement: &WriteStatement) -> Result<Changed, Error> {
         self.statement.iter().for_each(Statement::keep);
-        let (service, caller) = (Arc::clone(&self.service), self.current_caller()?);
+        let service = Arc::clone(&self.service);
+        let caller = self.current_caller()?;
         // Analysts can save views.
         if statement.as_view().is_none() {
             self.check_writer()?;
@@ -193,7 +197,8 @@ impl SqlSession {
             return Ok(());
         }
         let transaction = Arc::clone(&self.caller.transaction);
-        let (draft, start) = (self.draft(), Arc::clone(&transaction.state.lock().start.draft));
+        let draft = self.draft();
+        let start = Arc::clone(&transaction.state.lock().start.draft);
         let temporary = Arc::new(draft.after_commit());
         // Temporary tables belong to the session, whose own transaction keeps them.
         let home = (transaction.origin != Origin::Session && !is_same(&temporary, &start))

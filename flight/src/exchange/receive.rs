@@ -163,7 +163,8 @@ pub(super) async fn unpack(
 
 /// Extracts each batch's payload pages and the commit number.
 fn payloads(messages: Vec<FlightData>, batches: usize) -> Result<(Vec<Pages>, CommitSeq), Status> {
-    let (mut pages, mut made) = (vec![Pages::default(); batches], None);
+    let mut pages = vec![Pages::default(); batches];
+    let mut made = None;
     for FlightData { app_metadata, data_body, .. } in messages {
         let wrong = |e: &dyn std::fmt::Display| {
             Status::invalid_argument(format!("invalid transfer frame: {e}"))
@@ -225,8 +226,8 @@ impl FlightService for ExchangeService {
         let header = first.flight_descriptor.as_ref().map(|d| d.cmd.clone()).unwrap_or_default();
         let header = rmp_serde::from_slice(&header)
             .map_err(|e| Status::invalid_argument(format!("invalid transfer header: {e}")))?;
-        let (service, requested) =
-            (self.clone(), Step::Requested(Box::new(IncomingTransfer { header, first, messages })));
+        let service = self.clone();
+        let requested = Step::Requested(Box::new(IncomingTransfer { header, first, messages }));
         Ok(Response::new(Box::pin(stream::try_unfold(requested, move |step| {
             service.clone().next_response(step)
         }))))

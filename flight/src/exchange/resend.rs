@@ -46,7 +46,8 @@ mod tests {
 
     #[test]
     fn retries_are_bounded() {
-        let (mut lost, mut pauses) = (LOST, Vec::new());
+        let mut lost = LOST;
+        let mut pauses = Vec::new();
         while let Some(pause) = retry_delay(lost) {
             pauses.push(pause.as_millis());
             lost = TransferFailure { tries: lost.tries + 1, since: lost.since + pause, ..lost };

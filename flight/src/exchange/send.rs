@@ -49,7 +49,8 @@ impl RemoteHandover for FlightHandover {
         let (posted, number) = CommitTicket::new();
         let channels = Arc::clone(&self.channels);
         self.work.spawn(async move {
-            let (table, bytes) = (parcel.table, parcel.bytes);
+            let table = parcel.table;
+            let bytes = parcel.bytes;
             let outcome = match tokio::time::timeout(TIMEOUT, deliver(channels.as_ref(), to, parcel, number)).await {
                 Ok(Ok(true)) => "taken",
                 Ok(Ok(false)) => "refused",
@@ -90,7 +91,8 @@ pub(super) async fn pack(
     let header =
         rmp_serde::to_vec_named(&header).map_err(|e| FlightError::ExternalError(Box::new(e)))?;
     let options = IpcWriteOptions::default().try_with_compression(compression)?;
-    let (mut rows, mut payloads) = (Vec::with_capacity(batches.len()), Vec::new());
+    let mut rows = Vec::with_capacity(batches.len());
+    let mut payloads = Vec::new();
     // All batches of a transfer must have the same columns.
     let lacks = batches.iter().any(|batch| batch.missing.is_some());
     for mut batch in batches {
@@ -149,7 +151,9 @@ async fn deliver(
         .map_err(|e| internal_error(&e))?;
     // The memory needed on the receiver.
     let bytes = batches.iter().map(|b| b.memory() as u64).sum();
-    let (number, mut tries, mut lost) = (number.shared(), 0, None);
+    let number = number.shared();
+    let mut tries = 0;
+    let mut lost = None;
     loop {
         let seq = number.clone().now_or_never().filter(|_| tries > 0).and_then(Result::ok);
         let header = TransferHeader { tenant, table, shard, first_offset, bytes, seq };

@@ -89,7 +89,8 @@ pub(crate) async fn read(
 ) -> Result<Option<RecordBatch>, Status> {
     let is_java = has_agent(request.metadata(), "grpc-java");
     let mut rows = batches(request.into_inner());
-    let (mut batches, mut size) = (Vec::new(), 0);
+    let mut batches = Vec::new();
+    let mut size = 0;
     while let Some(batch) = rows.try_next().await.map_err(decode_error)? {
         size += batch.get_array_memory_size();
         // Decoded batches are larger than their encoding, so allow a margin.

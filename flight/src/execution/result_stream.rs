@@ -41,7 +41,8 @@ pub(crate) fn batches(schema: SchemaRef, all: Vec<RecordBatch>) -> Response<Data
 
 /// Streams a query's result, attaching its passport to the schema and the first batch.
 pub(crate) fn query(started: StartedQuery, tenant: &str) -> Response<DataStream> {
-    let (schema, passport) = (started.stream.schema(), started.ready.passport.to_json());
+    let schema = started.stream.schema();
+    let passport = started.ready.passport.to_json();
     // The query can end while its prefetched batches are still being sent.
     let active = started.slot.permit.active.clone();
     let batches = prefetch(with_metrics(started, tenant)).inspect(move |_| {

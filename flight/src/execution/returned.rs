@@ -59,7 +59,8 @@ impl ReturnedRows {
                 return Ok(Location::Ticket(encoded.into()));
             }
         }
-        let (id, mut all) = (Uuid::new_v4(), self.0.lock());
+        let id = Uuid::new_v4();
+        let mut all = self.0.lock();
         let own = all.iter().filter(|entry| entry.tenant == tenant);
         let mut excess = own.fold(bytes, |sum, entry| sum + entry.bytes).saturating_sub(KEPT_BYTES);
         all.retain(|entry| {

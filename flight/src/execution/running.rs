@@ -158,7 +158,8 @@ impl RunningQueries {
         if state.cancelled.contains(&query) {
             return Err(cancelled());
         }
-        let (tenant, labels) = (user.tenant_id, [("tenant", user.slug.clone())]);
+        let tenant = user.tenant_id;
+        let labels = [("tenant", user.slug.clone())];
         let FlightLimits { queries_per_tenant, queued_per_tenant, idle_per_tenant, .. } =
             self.limits;
         let limit =
@@ -387,8 +388,8 @@ mod tests {
     #[test]
     fn cancelling_ends_all_fetches_of_a_query() {
         let (running, user, query) = running();
-        let (first, second) =
-            (running.begin(&user, query).unwrap(), running.begin(&user, query).unwrap());
+        let first = running.begin(&user, query).unwrap();
+        let second = running.begin(&user, query).unwrap();
         running.cancel(query);
         assert!(*first.cancelled.borrow() && *second.cancelled.borrow());
         assert!(running.begin(&user, query).is_err());

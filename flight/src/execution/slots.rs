@@ -95,7 +95,8 @@ impl Slots {
 
     /// Gives the free slots to the queries that have waited longest.
     fn advance(&mut self) {
-        let (mut running, idle) = (self.count(Phase::Running), self.count(Phase::Idle));
+        let mut running = self.count(Phase::Running);
+        let idle = self.count(Phase::Idle);
         let mut started = running + idle + self.count(Phase::Resuming);
         let max_started = self.max_running.saturating_add(self.max_idle);
         for entry in &mut self.entries {

@@ -59,10 +59,12 @@ impl Sessions {
 
     /// Keeps the caller's session, unless another call has restored it first. Returns the one kept.
     pub(crate) fn keep(&self, caller: &Caller, copy: ClientCopy) -> Arc<Session> {
-        let (mut all, key) = (self.0.lock(), (caller.user_id, caller.state.id));
+        let mut all = self.0.lock();
+        let key = (caller.user_id, caller.state.id);
         let own = all.entry(caller.tenant_id).or_default();
         if let Some(entry) = own.get_mut(&key).filter(|entry| entry.is_live()) {
-            (entry.copy, entry.used) = (copy, Instant::now());
+            entry.copy = copy;
+            entry.used = Instant::now();
             return Arc::clone(&entry.session);
         }
         own.retain(|_, entry| entry.is_live());
@@ -117,7 +119,8 @@ mod tests {
 
     #[test]
     fn session_is_found_only_for_its_user() {
-        let (all, ann) = (Sessions::default(), caller(1));
+        let all = Sessions::default();
+        let ann = caller(1);
         all.keep(&ann, ClientCopy::Partial);
         assert!(has(&all, &ann, &ann));
         assert!(!has(&all, &caller(2), &ann));
@@ -127,7 +130,8 @@ mod tests {
 
     #[test]
     fn sessions_that_can_be_restored_do_not_evict_the_others() {
-        let (all, first) = (Sessions::default(), caller(1));
+        let all = Sessions::default();
+        let first = caller(1);
         all.keep(&first, ClientCopy::Partial);
         for (copy, stays) in [(ClientCopy::Complete, true), (ClientCopy::Partial, false)] {
             for _ in 0..=MAX_SESSIONS {

@@ -43,7 +43,8 @@ impl Connection {
 
     /// Returns or creates a user's session.
     pub(crate) fn session(&self, who: &SqlUser, node: NodeId) -> Arc<Session> {
-        let (mut users, key) = (self.users.lock(), (who.tenant_id, who.user_id));
+        let mut users = self.users.lock();
+        let key = (who.tenant_id, who.user_id);
         users.retain(|_, session| !session.is_closed());
         if let Some(known) = users.get(&key) {
             return Arc::clone(known);

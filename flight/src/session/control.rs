@@ -165,7 +165,8 @@ impl State {
 
     pub(crate) fn add_savepoint(&mut self, name: String, options: Options) -> Result<(), Error> {
         self.require_block("SAVEPOINT")?;
-        let (state, is_full) = (self.checkpoint(options), self.savepoints.len() >= MAX_SAVEPOINTS);
+        let state = self.checkpoint(options);
+        let is_full = self.savepoints.len() >= MAX_SAVEPOINTS;
         match self.savepoints.last_mut() {
             Some(last) if last.name == name && last.state == state => last.repeats += 1,
             _ if is_full => {
@@ -295,7 +296,9 @@ impl Transaction {
             let start = Arc::clone(&state.start.draft);
             state.set_draft(start);
             state.savepoints.clear();
-            (state.status, state.has_expired, state.hold) = (Status::Failed, true, None);
+            state.status = Status::Failed;
+            state.has_expired = true;
+            state.hold = None;
         }
         left
     }

@@ -82,7 +82,8 @@ impl Transactions {
     pub(crate) fn find(&self, caller: &Caller, series: Uuid) -> Option<Arc<Transaction>> {
         let mut all = self.0.lock();
         let entry = all.get_mut(&caller.tenant_id)?.open.get_mut(&(caller.user_id, series))?;
-        (entry.used, entry.session) = (Instant::now(), Arc::downgrade(&caller.state));
+        entry.used = Instant::now();
+        entry.session = Arc::downgrade(&caller.state);
         entry.transaction.follow(&caller.state.transaction);
         Some(Arc::clone(&entry.transaction))
     }

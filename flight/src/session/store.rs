@@ -138,7 +138,8 @@ impl Session {
     /// Begins or changes a transaction that reads `snapshot`, or ends it if there is no `block`.
     pub(crate) fn transact(&self, block: Option<Block>, snapshot: Option<u64>) {
         let mut options = self.options.lock();
-        (options.transaction, options.snapshot) = (block.is_some(), snapshot);
+        options.transaction = block.is_some();
+        options.snapshot = snapshot;
         options.block = block.unwrap_or_default();
     }
 

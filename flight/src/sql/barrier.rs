@@ -53,8 +53,8 @@ where
     fn call(&mut self, request: Request<B>) -> Self::Future {
         // Call the instance that was polled ready, and keep the clone for the next call.
         let clone = self.inner.clone();
-        let (mut inner, state) =
-            (std::mem::replace(&mut self.inner, clone), Arc::clone(&self.state));
+        let mut inner = std::mem::replace(&mut self.inner, clone);
+        let state = Arc::clone(&self.state);
         let (mut head, body) = request.into_parts();
         // Each call has its own copy of the connection's address.
         if let Some(Connection { address: Some(address), .. }) = head.extensions.get_mut() {

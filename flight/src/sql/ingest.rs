@@ -87,7 +87,8 @@ pub(crate) fn target_at(mut path: Vec<String>, catalog: &str) -> Result<Ingestio
     };
     let requested = CommandStatementIngest { table, schema, catalog: named, ..Default::default() };
     let mut ingestion = target(requested, catalog)?;
-    (ingestion.to.create_if_missing, ingestion.to.existing) = (true, IfExists::Append);
+    ingestion.to.create_if_missing = true;
+    ingestion.to.existing = IfExists::Append;
     Ok(ingestion)
 }
 
@@ -108,7 +109,8 @@ impl FlightState {
 
     /// Fails the rows if their client pauses for too long, because it holds a slot of its tenant.
     fn with_patience(&self, rows: Rows) -> Rows {
-        let (patience, stopping) = (self.engine.options().timeout, self.stopping.clone());
+        let patience = self.engine.options().timeout;
+        let stopping = self.stopping.clone();
         let next = move |mut rows: Rows| {
             let stopping = stopping.clone();
             async move {

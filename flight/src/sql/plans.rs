@@ -102,8 +102,8 @@ impl FlightState {
         last: Option<Arc<Passport>>,
     ) -> Result<QuerySession, Error> {
         let options = &claims.options;
-        let (version, mut session_settings) =
-            (version.or(options.snapshot), options.session_settings(&caller.principal));
+        let version = version.or(options.snapshot);
+        let mut session_settings = options.session_settings(&caller.principal);
         session_settings.is_preview = caller.previewer.is_some();
         session_settings.snapshot_reads =
             options.snapshot.map(|_| caller.transaction.reads.clone());

@@ -94,14 +94,16 @@ impl QueryExchange {
         let caller = self.service.caller(&self.call)?;
         let started =
             self.service.parts.execute_exchange(&caller, &self.sql, self.handle, rows).await?;
-        let (schema, passport) = (started.stream.schema(), started.ready.passport.to_json());
+        let schema = started.stream.schema();
+        let passport = started.ready.passport.to_json();
         let sent_schema = self.schema.replace(Arc::clone(&schema));
         if sent_schema.as_ref().is_some_and(|sent_schema| *sent_schema != schema) {
             let why = "the result columns have changed; start a new exchange";
             return Err(Error::new(ErrorCode::Unmet, why).into());
         }
-        let (mut running, mut batches, mut size) =
-            (with_metrics(started, &caller.slug), Vec::new(), 0);
+        let mut running = with_metrics(started, &caller.slug);
+        let mut batches = Vec::new();
+        let mut size = 0;
         while let Some(batch) = running.try_next().await? {
             size += row_bytes(&batch);
             if size > MAX_RESULT_BYTES {

@@ -65,7 +65,8 @@ impl Drop for Call {
 
 impl FlightSql {
     async fn call(&self, caller: &Caller, sql: &str, command: Option<&SessionCommand>) -> Call {
-        let (mut caller, mut turn) = (caller.clone(), None);
+        let mut caller = caller.clone();
+        let mut turn = None;
         // An option need not wait for a long write.
         if !matches!(command, Some(SessionCommand::Set(..))) {
             turn = Some(Arc::clone(&caller.transaction.turn).lock_owned().await);

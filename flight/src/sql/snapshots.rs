@@ -26,8 +26,8 @@ impl FlightState {
             true => options.level(),
             false => options.default_level(),
         });
-        let (is_repeatable, is_serializable) =
-            (level != Level::ReadCommitted, level == Level::Serializable);
+        let is_repeatable = level != Level::ReadCommitted;
+        let is_serializable = level == Level::Serializable;
         if new.snapshot.is_some() && (has_read || !is_repeatable || !options.transaction) {
             let message = "SET TRANSACTION SNAPSHOT must precede all queries of a REPEATABLE READ transaction";
             return Err(Error::new(ErrorCode::Unmet, message));
@@ -73,7 +73,8 @@ impl Caller {
 
     /// Adds the reads of a query to its transaction.
     pub(crate) fn note_query(&self, ready: &PlannedQuery) -> Result<(), Error> {
-        let (options, query) = (self.state.options(), &ready.query);
+        let options = self.state.options();
+        let query = &ready.query;
         // Outside a block, a Flight SQL query is a whole transaction.
         if options.backend.is_none() && self.transaction.state.lock().status == Status::Idle {
             return Ok(());

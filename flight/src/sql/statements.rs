@@ -51,12 +51,15 @@ impl FlightSql {
         handle: Option<Uuid>,
         request: Request<FlightDescriptor>,
     ) -> Info {
-        let (parts, may_run) = (&self.parts, request.extensions().get::<SchemaOnly>().is_none());
+        let parts = &self.parts;
+        let may_run = request.extensions().get::<SchemaOnly>().is_none();
         if let Some(bound) = &parameters {
             parameters::note_unit(caller, request.metadata(), bound)?;
         }
         let zone = request.metadata().get(ZONE_HEADER).cloned();
-        let (descriptor, mut notices, mut count) = (request.into_inner(), Vec::new(), None);
+        let descriptor = request.into_inner();
+        let mut notices = Vec::new();
+        let mut count = None;
         let sql: Sql = sql.into();
         let command = self.classify(caller, &sql)?;
         let mut claims = parts.new_claims(caller, Use::Ticket, sql, None, None);
@@ -159,7 +162,9 @@ impl FlightState {
         let mut started = self.start_query(caller, claims).await?;
         caller.state.record_passport(&started.ready.passport);
         caller.state.deliver_notices(&mut started.ready.passport);
-        let (schema, mut batches, mut bytes) = (started.stream.schema(), Vec::new(), 0);
+        let schema = started.stream.schema();
+        let mut batches = Vec::new();
+        let mut bytes = 0;
         let mut running = with_metrics(started, &caller.slug);
         while let Some(batch) = running.try_next().await? {
             bytes += row_bytes(&batch);

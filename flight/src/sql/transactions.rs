@@ -80,8 +80,8 @@ impl FlightState {
         caller: &Caller,
         claims: &Claims,
     ) -> Result<Caller, Error> {
-        let (caller, series) =
-            (self.resume(caller, claims), claims.transaction.map(|id| id.series));
+        let caller = self.resume(caller, claims);
+        let series = claims.transaction.map(|id| id.series);
         if *caller.state.ended_series.lock() != series {
             self.require_intact(&caller)?;
         }
@@ -169,7 +169,8 @@ impl FlightSql {
 
     /// Returns the savepoint's ID, which starts with that of its transaction.
     pub(super) async fn begin_savepoint(&self, caller: &Caller, id: &[u8]) -> Result<Bytes, Error> {
-        let (caller, name) = (self.parts.join(caller, decode(id)?), Uuid::new_v4());
+        let caller = self.parts.join(caller, decode(id)?);
+        let name = Uuid::new_v4();
         self.change(&caller, "SAVEPOINT", SessionCommand::Savepoint(name.to_string())).await?;
         Ok([id, name.as_bytes()].concat().into())
     }
@@ -181,7 +182,8 @@ impl FlightSql {
     ) -> Result<(), Error> {
         let parts = request.savepoint_id.split_last_chunk();
         let (id, name) = parts.ok_or_else(|| invalid("unknown savepoint ID"))?;
-        let (caller, name) = (self.parts.join(caller, decode(id)?), Uuid::from_bytes(*name));
+        let caller = self.parts.join(caller, decode(id)?);
+        let name = Uuid::from_bytes(*name);
         let (sql, command) = match request.action {
             RELEASE => ("RELEASE SAVEPOINT", SessionCommand::Release(name.to_string())),
             ROLLBACK => ("ROLLBACK TO SAVEPOINT", SessionCommand::RollbackTo(name.to_string())),

@@ -148,11 +148,13 @@ impl Visit {
         let Some(caller) = caller.filter(|_| !matches!(self.hop, Some(Hop::Guest(_)))) else {
             return Ok(());
         };
-        let (session, presented) = (&caller.state, &self.presented);
+        let session = &caller.state;
+        let presented = &self.presented;
         if session.is_closed() || self.is_console() {
             return Ok(());
         }
-        let (is_stream, is_put) = (self.is_stream(), self.is_put());
+        let is_stream = self.is_stream();
+        let is_put = self.is_put();
         let is_named = presented.id.is_some()
             || presented.keeps_copy
             || session.has_cookie.load(Ordering::Relaxed);
@@ -163,7 +165,8 @@ impl Visit {
             return Ok(());
         }
         let old = presented.copy.as_ref().and_then(|copy| Saved::decode(&*state.keys, copy));
-        let (old, new) = (old.map(|sealed| sealed.value), Saved::of(state, &caller));
+        let old = old.map(|sealed| sealed.value);
+        let new = Saved::of(state, &caller);
         let outdated =
             old.as_ref().filter(|old| old.options.is_some() && old.options != new.options);
         if is_named && !session.is_detached {

@@ -86,8 +86,8 @@ impl DeleteHandler {
             }
         }?;
         // The last step uses the request's ID, so its completion implies that all steps completed.
-        let (last, steps) =
-            (deletion.what.len().saturating_sub(1), deletion.what.into_iter().enumerate());
+        let last = deletion.what.len().saturating_sub(1);
+        let steps = deletion.what.into_iter().enumerate();
         for (n, what) in steps.filter(|_| !r.plan) {
             // Identify steps by content, because a retry may find different items.
             let by = if n == last { by.clone() } else { by.step(&format!("{what:?}")) };

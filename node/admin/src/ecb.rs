@@ -64,7 +64,8 @@ impl Ecb {
         let failed = |e: reqwest::Error| unavailable(e.without_url());
         let client = NetworkPolicy::Private.client().timeout(TIMEOUT).build().map_err(failed)?;
         let response = client.get(url).send().await.map_err(failed)?;
-        let (mut response, mut xml) = (response.error_for_status().map_err(failed)?, Vec::new());
+        let mut response = response.error_for_status().map_err(failed)?;
+        let mut xml = Vec::new();
         while let Some(chunk) = response.chunk().await.map_err(failed)? {
             xml.extend_from_slice(&chunk);
             if xml.len() > MAX_BYTES {
@@ -84,7 +85,8 @@ impl History {
     /// Parses `<Cube time="DAY">` elements that contain `<Cube currency="CODE" rate="RATE"/>`.
     fn parse(xml: &[u8], today: NaiveDate) -> Result<Self, Error> {
         let mut months: BTreeMap<(i32, u32), (NaiveDate, Quotes)> = BTreeMap::new();
-        let (mut reader, mut day) = (quick_xml::Reader::from_reader(xml), NaiveDate::MAX);
+        let mut reader = quick_xml::Reader::from_reader(xml);
+        let mut day = NaiveDate::MAX;
         loop {
             let cube = match reader.read_event().map_err(unavailable)? {
                 Event::Start(element) | Event::Empty(element) => element,
@@ -102,7 +104,8 @@ impl History {
             };
             let (last, quotes) = months.entry((day.year(), day.month())).or_default();
             if *last < day {
-                (*last, *quotes) = (day, Quotes::from([("EUR".to_owned(), RateSheet::ONE)]));
+                *last = day;
+                *quotes = Quotes::from([("EUR".to_owned(), RateSheet::ONE)]);
             }
             let text = attribute(&cube, "rate")?.unwrap_or_default();
             if *last == day && text != "N/A" {

@@ -28,7 +28,8 @@ impl Base {
             return Ok(Requester { principal, request: None, expected: None });
         }
         let call = std::any::type_name::<R>().rsplit("::").next().unwrap_or_default();
-        let (who, content) = (caller.principal.user_id, request.encode_to_vec());
+        let who = caller.principal.user_id;
+        let content = request.encode_to_vec();
         let mark = self.keys().current.mark(&[
             call.as_bytes(),
             caller.tenant.id.as_bytes(),

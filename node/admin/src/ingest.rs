@@ -77,7 +77,8 @@ impl BulkIngestEndpoint {
 
     /// Checks the table's existence against the ingestion mode.
     fn check(&self, by: &Principal, to: &Target) -> Result<(), Error> {
-        let (view, name) = (self.handler.base.services().catalog.view(), &to.table);
+        let view = self.handler.base.services().catalog.view();
+        let name = &to.table;
         let is_there = view.table_by_name(by.tenant_id, Layer::Silver, name)?.is_some();
         match (is_there, to.existing) {
             (true, IfExists::Refuse) => {

@@ -70,7 +70,8 @@ mod tests {
 
     #[test]
     fn expired_secrets_are_removed_from_memory() {
-        let (tokens, now) = (NewTokens::default(), Instant::now());
+        let tokens = NewTokens::default();
+        let now = Instant::now();
         let id = make(&tokens, TenantId::generate(), now);
         tokens.forget_old(now + KEPT_FOR / 2);
         assert!(tokens.find(&id, now + KEPT_FOR / 2).is_some());
@@ -81,7 +82,9 @@ mod tests {
 
     #[test]
     fn busy_tenant_evicts_only_its_own_tokens() {
-        let (tokens, now, busy) = (NewTokens::default(), Instant::now(), TenantId::generate());
+        let tokens = NewTokens::default();
+        let now = Instant::now();
+        let busy = TenantId::generate();
         let of_another = make(&tokens, TenantId::generate(), now);
         let own: Vec<String> = (0..CAPACITY).map(|_| make(&tokens, busy, now)).collect();
         let is_kept = |id: &String| tokens.find(id, now).is_some();

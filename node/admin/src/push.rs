@@ -216,7 +216,8 @@ impl PushEndpoint {
                 (Instant::now(), waiting.len(), waiting.iter().map(|w| w.size).sum())
             }
         };
-        let (requests, waiting) = (requests + 1, waiting + bytes);
+        let requests = requests + 1;
+        let waiting = waiting + bytes;
         if requests > MAX_BACKLOG.0 || waiting > MAX_BACKLOG.1 {
             return Err(full("the connector's backlog is full; check that it has an active run"));
         }
@@ -312,7 +313,8 @@ impl PushEndpoint {
 
     /// Notifies a reader on another node. If that fails, it finds the request in its next listing.
     fn notify(&self, connector: &Connector, stream: &str) -> Result<(), Error> {
-        let (services, links) = (self.base.services(), &self.links);
+        let services = self.base.services();
+        let links = &self.links;
         let shards = services.catalog.view().shards(connector.tenant_id, connector.id, stream)?;
         let owners = shards.iter().filter_map(|s| s.assigned).filter(|node| *node != services.node);
         for address in owners.filter_map(|node| links.here.address_of(node.0)) {
@@ -378,7 +380,8 @@ mod tests {
 
     #[test]
     fn signature_must_match_the_body_and_secret() {
-        let (secret, body) = ("It's a Secret to Everybody", b"Hello, World!");
+        let secret = "It's a Secret to Everybody";
+        let body = b"Hello, World!";
         // The test vector from GitHub's documentation, in hex and Base64.
         let hex = "757107ea0eb2509fc211221cce984b8a37570b6d7586c22c46f4379c8b043e17";
         let base64 = "dXEH6g6yUJ/CESIczphLijdXC211hsIsRvQ3nIsEPhc=";

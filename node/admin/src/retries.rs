@@ -172,7 +172,8 @@ impl Retries {
         request: Retryable,
         call: BoxFuture<'static, Result<Vec<u8>, Error>>,
     ) -> Result<Vec<u8>, Error> {
-        let (handler, (sender, receiver)) = (self.clone(), oneshot::channel());
+        let handler = self.clone();
+        let (sender, receiver) = oneshot::channel();
         self.detach(async move {
             let result = match handler.claim(&request).await {
                 Err(e) => Err(e),
@@ -200,7 +201,8 @@ impl Retries {
         call: BoxFuture<'static, Result<Responses<T>, Error>>,
     ) -> Result<Responses<T>, Error> {
         let Some(request) = request else { return call.await };
-        let (handler, (started, start)) = (self.clone(), oneshot::channel());
+        let handler = self.clone();
+        let (started, start) = oneshot::channel();
         let (sender, receiver) = mpsc::channel(1);
         self.detach(async move {
             // A send fails if the caller has disconnected, which does not end the call.
@@ -249,7 +251,8 @@ impl Retries {
 
     /// Runs a task that a stopping node waits for.
     fn detach(&self, task: impl Future<Output = ()> + Send + 'static) {
-        let (busy, task) = (self.base.services().in_progress.begin(Work::Request), task.boxed());
+        let busy = self.base.services().in_progress.begin(Work::Request);
+        let task = task.boxed();
         tokio::spawn(async move {
             task.await;
             drop(busy);
@@ -258,7 +261,8 @@ impl Retries {
 
     #[boxed]
     async fn claim(&self, request: &Retryable) -> Result<Claim, Error> {
-        let (catalog, own) = (&self.base.services().catalog, CommandId::generate().to_string());
+        let catalog = &self.base.services().catalog;
+        let own = CommandId::generate().to_string();
         let deadline = Instant::now() + WAIT;
         let mut begin = request.by.clone();
         for _ in 0..MAX_ATTEMPTS {

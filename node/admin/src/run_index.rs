@@ -73,7 +73,8 @@ impl Index {
             let open = catalog.view().scan::<OpenRuns>(&tenant)?;
             self.unfinished.extend(open.into_iter().map(|(_, id)| id));
         }
-        (self.started, self.updated_ms) = (started, now_ms);
+        self.started = started;
+        self.updated_ms = now_ms;
         for id in self.unfinished.clone() {
             let run = catalog.view().get::<Runs>(&(tenant, id))?;
             if let Some(run) = run {
@@ -91,7 +92,8 @@ impl Index {
         tenant: TenantId,
         filter: RunFilter,
     ) -> Result<Vec<Run>, Error> {
-        let (range, none) = (..filter.before.unwrap_or(RunId(Uuid::max())), BTreeSet::new());
+        let range = ..filter.before.unwrap_or(RunId(Uuid::max()));
+        let none = BTreeSet::new();
         let candidates: Box<dyn DoubleEndedIterator<Item = &RunId> + '_> = match filter {
             RunFilter { replay_of: Some(id), .. } => {
                 Box::new(self.by_original.get(&id).unwrap_or(&none).range(range))
@@ -149,7 +151,8 @@ impl RunIndexes {
         tenant: TenantId,
         filters: Vec<RunFilter>,
     ) -> Result<Vec<Vec<Run>>, Error> {
-        let (cache, catalog) = (self.0.clone(), catalog.clone());
+        let cache = self.0.clone();
+        let catalog = catalog.clone();
         let search = move || -> Result<Vec<Vec<Run>>, Error> {
             let (cached, shared) = cache.get(&tenant).unwrap_or_default();
             let mut index = shared.lock();

@@ -23,7 +23,8 @@ pub(crate) fn is_predecessor(old: &Connector, new: &Connector) -> bool {
 /// Returns whether two configurations have the same address and no conflicting location.
 pub(crate) fn is_same_source(old: &str, new: &str) -> bool {
     let [old, new] = [old, new].map(|json| serde_json::from_str::<Value>(json).unwrap_or_default());
-    let (was, is) = (location(&old), location(&new));
+    let was = location(&old);
+    let is = location(&new);
     address(&old) == address(&new)
         && was.into_iter().zip(is).all(|(was, is)| was.is_none() || is.is_none() || was == is)
 }

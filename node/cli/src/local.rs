@@ -196,7 +196,8 @@ pub(super) async fn ready(ctx: &Context) -> Result<(Context, bool), Error> {
         Err(e) => Err(e),
     };
     // Never substitute the local node for one at another address.
-    let (dir, server) = (Path::new(DATA), &ctx.globals.server);
+    let dir = Path::new(DATA);
+    let server = &ctx.globals.server;
     let is_meant = server == SERVER || address(dir, "admin").as_ref() == Some(server);
     let is_local = uses_default_node(&ctx.globals) || is_meant && dir.join(TOKEN).exists();
     match reached {
@@ -209,7 +210,9 @@ pub(super) async fn ready(ctx: &Context) -> Result<(Context, bool), Error> {
             start(ctx).await?;
             let mut globals = ctx.globals.clone();
             // Addresses read before this start may be stale.
-            (globals.server, globals.flight, globals.token) = (SERVER.to_owned(), None, None);
+            globals.server = SERVER.to_owned();
+            globals.flight = None;
+            globals.token = None;
             globals.unserved = None;
             adopt(&mut globals);
             globals.token = supplied.or(globals.token);

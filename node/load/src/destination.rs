@@ -382,7 +382,8 @@ impl Destination {
 
     /// Gives the pack of a new table names that no other table has used.
     pub fn bind(&self, lake: &Lake, files: Files) -> Result<Stored, Error> {
-        let (view, name) = (lake.services.catalog.view(), &self.name);
+        let view = lake.services.catalog.view();
+        let name = &self.name;
         for shard in shards(&view, lake.tenant, std::slice::from_ref(name))? {
             let reader = view.get::<Connectors>(&(lake.tenant, shard.connector_id))?;
             if reader.is_some_and(|c| c.name.starts_with("demo-") && deleted_at(&c).is_none()) {
@@ -412,7 +413,8 @@ impl Destination {
 
     /// Returns the last type other than text that each column had before some load.
     pub fn earlier_types(&self, lake: &Lake) -> Result<HashMap<String, FieldType>, Error> {
-        let (mut hashes, mut types) = (Vec::<String>::new(), HashMap::new());
+        let mut hashes = Vec::<String>::new();
+        let mut types = HashMap::new();
         let Some(table) = &self.table else { return Ok(types) };
         {
             let view = lake.services.catalog.view();
@@ -440,7 +442,8 @@ impl Destination {
         let mut columns = Vec::new();
         for (load, next) in self.loads.iter().zip(next).filter(|(a, b)| a.pack_after != **b) {
             let (Some(old), Some(new)) = (&load.pack_after, next) else { continue };
-            let (old, mut new) = (fields(old)?, fields(new)?);
+            let old = fields(old)?;
+            let mut new = fields(new)?;
             let widened = undone_types(lake, table, load)?;
             new.retain(|now| old.iter().any(|was| was.0 == now.0 && was.1 != now.1));
             new.retain(|now| !widened.contains(now));

@@ -33,7 +33,8 @@ struct Target {
 impl Target {
     fn fetch(lake: &Lake, table: &str) -> Result<Self, Error> {
         let stored = Destination::find(lake, table, false)?.stored;
-        let (files, index) = (stored.map(|s| s.files).unwrap_or_default(), format!("{table}_text"));
+        let files = stored.map(|s| s.files).unwrap_or_default();
+        let index = format!("{table}_text");
         let pack = Pack::parse(&files).map_err(|e| invalid(e.to_string()))?;
         let fields = pack.entities().iter().filter(|e| e.table() == table).flat_map(|e| e.fields());
         let texts = fields.filter(|f| matches!(f.kind, FieldType::Text | FieldType::TextList));
@@ -120,7 +121,9 @@ async fn wait(
     before: &Progress,
     is_redefined: bool,
 ) -> Result<(), Error> {
-    let (mut last, mut changed, mut reported) = (before.clone(), Instant::now(), Instant::now());
+    let mut last = before.clone();
+    let mut changed = Instant::now();
+    let mut reported = Instant::now();
     // A failed build is not repeated soon unless its inputs change.
     let failure = match before.alert.as_slice() {
         [at, kind, why] if !is_redefined && kind == "mart_failed" && *at >= before.built_at => {
@@ -147,7 +150,8 @@ async fn wait(
             reported = Instant::now();
         }
         if now != last {
-            (last, changed) = (now, Instant::now());
+            last = now;
+            changed = Instant::now();
         }
         tokio::time::sleep(POLL).await;
     }
@@ -166,7 +170,8 @@ pub(crate) async fn enable(
 ) -> Result<(), Error> {
     let model = given(&options.model);
     let is_requested = !options.search.is_empty() || model.is_some();
-    let (mut targets, mut available) = (Vec::new(), Vec::new());
+    let mut targets = Vec::new();
+    let mut available = Vec::new();
     for summary in loaded {
         let has_documents = summary.documents > 0;
         if !is_requested && !has_documents {

@@ -64,7 +64,8 @@ impl Loads {
         first: LoadFilesRequest,
         rest: Streaming<LoadFilesRequest>,
     ) -> Events {
-        let (loads, services) = (Arc::clone(self), Arc::clone(&lake.services));
+        let loads = Arc::clone(self);
+        let services = Arc::clone(&lake.services);
         let share = services.work.shares().of(lake.tenant);
         let (client, events) = Client::remote(rest, share, services.stop_fetching.child_token());
         let busy = services.in_progress.begin(Work::Load);
@@ -91,8 +92,8 @@ impl Loads {
         client: Client,
         mut first: LoadFilesRequest,
     ) -> Result<LoadResult, Error> {
-        let (options, turns) =
-            (first.options.take().unwrap_or_default(), self.turns_of(lake.tenant));
+        let options = first.options.take().unwrap_or_default();
+        let turns = self.turns_of(lake.tenant);
         options::validate(&options)?;
         if Arc::strong_count(&turns) > MAX_ADMITTED {
             let message =
@@ -225,7 +226,8 @@ impl Job<'_> {
             for why in &skipped {
                 client.notice(why).await;
             }
-            let (tables, mut locks) = (Tables { groups, collections, skipped }, Locks::new());
+            let tables = Tables { groups, collections, skipped };
+            let mut locks = Locks::new();
             let loaded = Box::pin(self.load_all(&tables, spool, &mut locks)).await;
             if let Err(e) = release(&mut locks).await {
                 tracing::warn!(error = %e, "a load's locks are released in the background");
@@ -321,12 +323,13 @@ impl Job<'_> {
                 self.client.notice(notice).await;
             }
         }
-        let (Tables { groups, collections, skipped }, mut plans) =
-            (self.lock(tables, locks).await?, Vec::new());
+        let Tables { groups, collections, skipped } = self.lock(tables, locks).await?;
+        let mut plans = Vec::new();
         let has_data = !groups.is_empty();
         let job = Self { has_other_tables: groups.len() > 1, ..self };
         for group in groups {
-            let (is_chosen, input) = (self.options.name == group.name, group.inputs[0].shown());
+            let is_chosen = self.options.name == group.name;
+            let input = group.inputs[0].shown();
             let mut to = Destination::for_input(self.lake, &group.name, is_chosen, Some(input))?;
             if self.examination == Examination::Repeated {
                 to.hide_first_attempt();

@@ -79,7 +79,9 @@ impl Uploads {
         let prefix = paths::uploads(lake.tenant, &name);
         let place = store.below(&prefix)?;
         let copied = Arc::<AtomicU64>::default();
-        let (own, count, stop) = (files.clone(), Arc::clone(&copied), self.stop.clone());
+        let own = files.clone();
+        let count = Arc::clone(&copied);
+        let stop = self.stop.clone();
         let task = tokio::spawn(async move {
             for file in own {
                 if !stop.is_cancelled() && file.link(&store, &prefix).await? {

@@ -84,7 +84,8 @@ impl<'a> Endpoints<'a> {
         url: &str,
         form: &[(&str, &str)],
     ) -> Result<Result<T, Refusal>, Error> {
-        let (mut request, mut form) = (self.request(Method::POST, url)?, form.to_vec());
+        let mut request = self.request(Method::POST, url)?;
+        let mut form = form.to_vec();
         let id = self.client.provider.client_id.as_str();
         let methods = self.metadata.token_endpoint_auth_methods_supported.as_ref();
         let has_basic = methods.is_none_or(|all| all.iter().any(|m| m == "client_secret_basic"));

@@ -82,7 +82,8 @@ impl RelyingParty for OidcClient {
         code: &str,
     ) -> Result<Progress, Error> {
         let endpoints = Endpoints::discover(client).await?;
-        let (metadata, provider) = (&endpoints.metadata, &client.provider);
+        let metadata = &endpoints.metadata;
+        let provider = &client.provider;
         let (form, nonce) = match grant {
             Grant::Code { redirect_uri, nonce, verifier, .. } => {
                 let form = vec![

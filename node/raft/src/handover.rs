@@ -80,7 +80,8 @@ mod tests {
     #[tokio::test(flavor = "multi_thread")]
     async fn leadership_transfers_without_an_election_timeout() {
         for count in [2, 3, 5] {
-            let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
+            let dir = tempfile::tempdir().unwrap();
+            let wires = Arc::new(TestNetwork::default());
             let nodes = voters(dir.path(), &wires, count).await;
             let first = nodes[0].meta_log();
             assert!(matches!(first.propose_local(b"before".to_vec()).await, Proposed::Done { .. }));

@@ -165,9 +165,11 @@ impl RaftRuntime {
         handle: tokio::runtime::Handle,
         transport: Arc<dyn RaftTransport>,
     ) -> Result<Self, Error> {
-        let (log_dir, snapshot_dir) = (dir.join("log"), dir.join("snapshots"));
-        let (log_options, trusted, ready_state) =
-            (options.log, options.state_is_trusted, Arc::clone(&state));
+        let log_dir = dir.join("log");
+        let snapshot_dir = dir.join("snapshots");
+        let log_options = options.log;
+        let trusted = options.state_is_trusted;
+        let ready_state = Arc::clone(&state);
         let opened = tokio::task::spawn_blocking(move || {
             // Open the log first to take the lock before temporary snapshots are removed.
             let log = LogStore::open(&log_dir, node_id, log_options)
@@ -194,8 +196,8 @@ impl RaftRuntime {
             .await
             .map_err(|e| stopped_error(&e))?;
         machine.started();
-        let (lead, restraint) =
-            (LeaderTracker::new(raft.clone()), VoteGuard::new(options.abstains));
+        let lead = LeaderTracker::new(raft.clone());
+        let restraint = VoteGuard::new(options.abstains);
         let (meta, proposer) =
             RaftMetaLog::start(raft.clone(), lead.clone(), &handle, options.commit_timeout);
         let watchers = [
@@ -355,7 +357,8 @@ impl RaftRuntime {
         };
         self.watchers.iter().for_each(JoinHandle::abort);
         let raft = self.raft.shutdown().await;
-        let (log, machine) = (self.log.clone(), self.machine.clone());
+        let log = self.log.clone();
+        let machine = self.machine.clone();
         let runtime = self.runtime.take();
         let synced = tokio::task::spawn_blocking(move || {
             machine.close();

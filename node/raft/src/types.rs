@@ -110,7 +110,8 @@ pub struct HardState {
 impl HardState {
     /// Returns whether the vote or log position is ahead of `other`.
     pub fn exceeds(&self, other: &Self) -> bool {
-        let (vote, last) = ((self.term, self.voted_for), (self.last_term, self.last_index));
+        let vote = (self.term, self.voted_for);
+        let last = (self.last_term, self.last_index);
         vote > (other.term, other.voted_for) || last > (other.last_term, other.last_index)
     }
 }

@@ -214,7 +214,9 @@ impl Adopter {
         };
         let reader = FileReader::open(&services.store, &found.path, found.size).await?;
         let mut rows = reader.read_range(step.from..step.to, None).await?;
-        let (mut at, mut draft, mut commits) = (step.from, None::<CommitBuilder<'_>>, Vec::new());
+        let mut at = step.from;
+        let mut draft = None::<CommitBuilder<'_>>;
+        let mut commits = Vec::new();
         while let Some(batch) = rows.try_next().await? {
             let end = follow(&batch, shard, at, &found.path)?;
             let first = at;
@@ -260,7 +262,8 @@ impl Adopter {
             return refused(format!("run {} is not in the backup", run.run));
         };
         let known = self.is_used(shard, &run.pack)?;
-        let (catalog, packs) = (&self.services.catalog, &self.services.packs);
+        let catalog = &self.services.catalog;
+        let packs = &self.services.packs;
         let pipeline = match known {
             true => {
                 let pack = packs.pack(catalog, &run.pack)?;

@@ -105,10 +105,8 @@ fn pieces<'a>(
     let mut out: Vec<Piece<'a>> = Vec::new();
     let mut is_behind_kept = false;
     for file in files {
-        let (source, is_kept) = (
-            source_of(&file).filter(|s| used.iter().any(|u| u.path == s.path)),
-            !is_missing(&file),
-        );
+        let source = source_of(&file).filter(|s| used.iter().any(|u| u.path == s.path));
+        let is_kept = !is_missing(&file);
         if source.is_none() && is_kept {
             is_behind_kept = true;
             continue;

@@ -95,8 +95,9 @@ impl<'a> CommitBuilder<'a> {
         let output = checked
             .await
             .map_err(|e| WorkError::broken(format!("record validation failed: {e}")))??;
-        let (store, tenant, at) =
-            (&self.target.services.store, self.target.shard.tenant_id, self.ingested_at);
+        let store = &self.target.services.store;
+        let tenant = self.target.shard.tenant_id;
+        let at = self.ingested_at;
         if self.target.origin.packed {
             let (source, day) = bronze_place(&self.target.found.path)?;
             let key = |file| Key::Bronze { tenant, source, day, file };

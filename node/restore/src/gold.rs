@@ -86,7 +86,8 @@ pub async fn adopt(
     services: &Services,
     inventory: &Inventory,
 ) -> Result<(u64, Vec<(String, String)>), Error> {
-    let (mut adopted, mut refused) = (0, Vec::new());
+    let mut adopted = 0;
+    let mut refused = Vec::new();
     let mut newest = newest(&inventory.gold);
     // An uncommitted file that a fast clock dated would block the builds of all days until then.
     let today = services.catalog.store().clock()?.0 / 86_400_000_000;
@@ -116,8 +117,8 @@ pub async fn adopt(
         if last.is_frozen() && !intact.is_empty() {
             let live =
                 |f: &SilverFile| f.file.rows - f.vector.as_ref().map_or(0, |v| v.cardinality);
-            let (rows, files) =
-                (intact.iter().map(live).sum::<u64>(), intact.iter().map(|f| f.file.id));
+            let rows = intact.iter().map(live).sum::<u64>();
+            let files = intact.iter().map(|f| f.file.id);
             let why =
                 format!("some of its files were deleted, so it has {rows} of {} rows", last.rows);
             let mut build = GoldBuild { rows, files: files.collect(), ..last };

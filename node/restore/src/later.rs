@@ -75,7 +75,8 @@ pub(super) async fn read(
     let transactions = Arc::new(Mutex::new(Transactions::default()));
     let seen = Arc::clone(&transactions);
     let access = Arc::new(Mutex::new(Access::default()));
-    let (followed, base) = (Arc::clone(&access), Arc::clone(restored));
+    let followed = Arc::clone(&access);
+    let base = Arc::clone(restored);
     let observe: segment::Observer = Arc::new(move |state: &CatalogStore| {
         followed.lock().observe(&base.view(), &state.view())?;
         seen.lock().observe(&state.view())
@@ -84,7 +85,9 @@ pub(super) async fn read(
     backups.retain(|backup| backup.cluster_id == start.cluster_id);
     backups.push(start.clone());
     let scratch = Scratch::next_to(copy)?;
-    let (mut later, mut reached, mut first) = (Later::default(), None, 0);
+    let mut later = Later::default();
+    let mut reached = None;
+    let mut first = 0;
     while let Some(backup) = backups.pop() {
         if Some((backup.incarnation, backup.log_index)) <= reached {
             continue;
@@ -109,7 +112,8 @@ pub(super) async fn read(
             }
             state => state?,
         };
-        let (incarnation, observer) = (backup.incarnation, Some(Arc::clone(&observe)));
+        let incarnation = backup.incarnation;
+        let observer = Some(Arc::clone(&observe));
         let replayed =
             segment::replay(store, &state, incarnation, backup.log_index, u64::MAX, observer)
                 .await?;
@@ -122,7 +126,8 @@ pub(super) async fn read(
         access.lock().restrict(&restored.view(), &view, tenants)?;
     }
     let Access { rules, restrictions, .. } = std::mem::take(&mut *access.lock());
-    (later.rules, later.restrictions) = (rules, restrictions.into_values().flatten().collect());
+    later.rules = rules;
+    later.restrictions = restrictions.into_values().flatten().collect();
     later.transactions = std::mem::take(&mut *transactions.lock());
     Ok(later)
 }

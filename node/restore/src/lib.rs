@@ -197,7 +197,8 @@ impl Restore {
         report.journal_entries = replayed.index - self.backup.log_index;
         report.journal_gap = self.gap(replayed, state.view().has_journal()?).await?;
         let replicated = Arc::new(CatalogState(Arc::clone(&state)));
-        let (home, id) = (data.join("raft"), self.config.node.id);
+        let home = data.join("raft");
+        let id = self.config.node.id;
         // The node registers its addresses at startup.
         let node = RaftNode {
             zone: self.config.node.zone.clone().unwrap_or_default(),
@@ -425,9 +426,10 @@ async fn adopt(
         why,
     };
     report.lost.extend(plan.refused.into_iter().map(|r| lost(r.file, r.why)));
-    let (mut adopter, mut stopped) =
-        (Adopter::new(Arc::clone(services)), HashSet::<ShardId>::new());
-    let (total, mut last_report) = (plan.steps.len(), tokio::time::Instant::now());
+    let mut adopter = Adopter::new(Arc::clone(services));
+    let mut stopped = HashSet::<ShardId>::new();
+    let total = plan.steps.len();
+    let mut last_report = tokio::time::Instant::now();
     for (done, step) in plan.steps.iter().enumerate() {
         let found = &files[step.file];
         let Some(shard) = shard_of(&found.footer) else { continue };

@@ -46,7 +46,8 @@ pub(super) async fn adopt(catalog: &Catalog, keys: &KeyRing) -> Result<Vec<Strin
 impl Plan {
     fn add(&mut self, view: &View<'_>, of: &Tenant, lost: &StaleSecrets) -> Result<(), Error> {
         let keys = Vec::from_iter(lost.secrets.iter().map(|(key, _)| key).filter(|k| k.0 == of.id));
-        let (tenant, mut steps) = (of.id, Vec::new());
+        let tenant = of.id;
+        let mut steps = Vec::new();
         let mut admits_erased = false;
         // People are known only by hashes under this key.
         if keys.contains(&&SubjectErasure::secret_key(tenant)) {

@@ -15,7 +15,9 @@ pub(super) fn restrictions(
     latest: &View<'_>,
     tenant: TenantId,
 ) -> Result<Vec<Command>, Error> {
-    let (mut commands, mut withdrawals, mut has_admin) = (Vec::new(), Vec::new(), false);
+    let mut commands = Vec::new();
+    let mut withdrawals = Vec::new();
+    let mut has_admin = false;
     for old in users::all(restored, tenant)? {
         let deleted = || User { status: Status::Suspended, ..old.clone() };
         let new = latest.get::<Users>(&(tenant, old.id))?.unwrap_or_else(deleted);
@@ -37,12 +39,14 @@ pub(super) fn restrictions(
         }
     }
     for new in users::all(latest, tenant)? {
-        let (user, is_suspended) = (new.id, new.status == Status::Suspended);
+        let user = new.id;
+        let is_suspended = new.status == Status::Suspended;
         let is_successor = !has_admin && !withdrawals.is_empty() && new.is_active_admin();
         let exists = restored.get::<Users>(&(tenant, user))?.is_some();
         let account = latest.get::<ExternalAccounts>(&(tenant, user))?;
         if exists && is_successor {
-            let (roles, status) = (Some(new.roles), Some(new.status));
+            let roles = Some(new.roles);
+            let status = Some(new.status);
             commands.push(Command::UpdateUser { tenant, user, display_name: None, roles, status });
         } else if !exists && (is_successor || is_suspended || account.is_some()) {
             // Single sign-on would otherwise create the person again, without their restrictions.

@@ -99,7 +99,8 @@ fn of_shard(
     }
     let end = pieces.last().map_or(base.next, |p| p.to);
     for file in found.beyond {
-        let (shard, first) = (shard_of(&files[mine[file]].footer), labels[file].first);
+        let shard = shard_of(&files[mine[file]].footer);
+        let first = labels[file].first;
         let shard = shard.map(|s| s.to_string()).unwrap_or_default();
         refused.push(Refused {
             file: mine[file],

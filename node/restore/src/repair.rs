@@ -52,7 +52,8 @@ pub async fn repair(
 ) -> Result<Repaired, Error> {
     let mut out = Repaired::default();
     let mut remade = BTreeMap::<TableId, Table>::new();
-    let (mut grown, mut emptied) = (remade.clone(), remade.clone());
+    let mut grown = remade.clone();
+    let mut emptied = remade.clone();
     let mut lost_bronze = BTreeMap::<TableId, HashSet<FileId>>::new();
     let expired = expire_again(services, inventory).await?;
     for missing in &inventory.missing {

@@ -137,7 +137,8 @@ impl LaterRules {
                 let all = own.rules.grants.iter().map(|of| Grant { on: on.clone(), ..of.clone() });
                 let revoke = GrantCommand::RevokeOnDeleted(all.map(Revocation::InSchema).collect());
                 catalog.propose("restore", Command::Grants(tenant, revoke)).await?;
-                let (slug, name) = (&record.slug, own.qualified());
+                let slug = &record.slug;
+                let name = own.qualified();
                 notes.push(format!("in tenant {slug}, grant {name} again if you undelete it"));
             }
             let mut restored = Relations::default();
@@ -199,7 +200,8 @@ struct Merger<'a> {
 
 impl<'a> Merger<'a> {
     fn new(restored: &'a Relations, latest: &'a Relations) -> Self {
-        let (old, new) = (&*restored.rules, &*latest.rules);
+        let old = &*restored.rules;
+        let new = &*latest.rules;
         let mut rules = AccessRules { revision: old.revision, ..new.clone() };
         rules.masks.extend(old.masks.iter().cloned());
         rules.table_masks.extend(old.table_masks.iter().cloned());
@@ -243,7 +245,8 @@ impl<'a> Merger<'a> {
 
     /// Finds the rules and masks of Silver tables by ID, because their names may have changed.
     fn follow_tables(&mut self) {
-        let (restored, latest) = (self.restored, self.latest);
+        let restored = self.restored;
+        let latest = self.latest;
         for (id, own) in &restored.tables {
             let Some(last) = latest.tables.get(id) else { continue };
             let [name, known_as] = [own, last].map(|of| format!("silver.{}", of.table.name));
@@ -295,7 +298,8 @@ impl<'a> Merger<'a> {
 
     /// Suspends the rules that were last set for another definition than the restored one.
     fn withhold_redefined(&mut self) {
-        let (restored, latest) = (self.restored, self.latest);
+        let restored = self.restored;
+        let latest = self.latest;
         for (name, own) in &restored.definitions {
             if latest.definitions.get(name).is_none_or(|last| last.queries != own.queries) {
                 self.withhold(name, "it was changed after the backup");

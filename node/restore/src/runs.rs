@@ -9,7 +9,8 @@ use lakewright_proto::Error;
 
 /// Finishes superseded runs and returns the runs that will resume.
 pub(super) async fn end_runs(services: &Services) -> Result<Vec<Run>, Error> {
-    let (mut over, mut open) = (Vec::new(), Vec::new());
+    let mut over = Vec::new();
+    let mut open = Vec::new();
     {
         let view = services.catalog.view();
         let running =

@@ -33,7 +33,8 @@ pub fn services(
     catalog: Catalog,
     store: Store,
 ) -> Services {
-    let (cluster_id, caches) = (cluster.id, config.caches());
+    let cluster_id = cluster.id;
+    let caches = config.caches();
     let store = store.owned_by(ClusterMarker::new(cluster_id, u64::from(cluster.incarnation)));
     Services {
         node: NodeId(config.node.id),
@@ -106,7 +107,8 @@ fn network_policy(allows_private: bool) -> NetworkPolicy {
 }
 
 fn ingest_options(config: &Config) -> IngestOptions {
-    let (ingest, restart) = (&config.ingest, &config.restart);
+    let ingest = &config.ingest;
+    let restart = &config.restart;
     let defaults = IngestOptions::default();
     IngestOptions {
         commit_bytes: ingest.batch_bytes.as_usize(),
@@ -144,7 +146,8 @@ pub fn glue(config: &Config, services: &Arc<Services>) -> Result<Option<Arc<dyn 
 
 /// Returns the Glue settings. The region and credentials default to the object store's.
 pub fn glue_options(config: &Config) -> GlueOptions {
-    let (glue, mut access) = (config.glue.clone(), store_config(config));
+    let glue = config.glue.clone();
+    let mut access = store_config(config);
     access.region = glue.region.unwrap_or(access.region);
     if glue.access_key_id.is_some() {
         access.access_key_id = glue.access_key_id;

@@ -198,7 +198,8 @@ impl tower::Service<Request<Body>> for RestCatalog {
     }
 
     fn call(&mut self, request: Request<Body>) -> Self::Future {
-        let (catalog, (request, _)) = (self.clone(), request.into_parts());
+        let catalog = self.clone();
+        let (request, _) = request.into_parts();
         Box::pin(async move {
             let result = tokio::time::timeout(TIMEOUT, Box::pin(catalog.handle(&request))).await;
             let late = || Error::new(ErrorCode::Unavailable, "the request timed out; try again");

@@ -56,7 +56,8 @@ struct ReaderRole {
 impl StoreAccess {
     /// Reads the settings without contacting the store.
     pub(super) fn new(config: &Config) -> Result<Self, Error> {
-        let (store, rest) = (store_config(config), &config.iceberg_rest);
+        let store = store_config(config);
+        let rest = &config.iceberg_rest;
         let StoreUrl::S3 { bucket, .. } = StoreUrl::parse(&store.url)? else {
             return Ok(Self::default());
         };
@@ -90,7 +91,8 @@ impl StoreAccess {
         url: &str,
     ) -> Result<Option<Properties>, Error> {
         let Some(role) = &self.role else { return Ok(None) };
-        let (key, now) = ((caller.token_id, url.to_owned()), cluster_us());
+        let key = (caller.token_id, url.to_owned());
+        let now = cluster_us();
         if let Some((_, cached)) = role.issued.get(&key).filter(|(at, _)| now - at < REUSE_US) {
             return Ok(Some(cached));
         }

@@ -43,14 +43,16 @@ impl Collector {
             (view.store().clock()?, changed)
         };
         let changed: Option<HashSet<TenantId>> = changed.map(HashSet::from_iter);
-        let (is_home, mut tenants) = (services.homes(), Vec::new());
+        let is_home = services.homes();
+        let mut tenants = Vec::new();
         catalog.each::<Tenants>(&(), |id, tenant| {
             if tenant.status == Status::Active && is_home(id) {
                 tenants.push(tenant);
             }
         })?;
 
-        let (now, mut out) = (cluster_us().max(clock.0), Samples::default());
+        let now = cluster_us().max(clock.0);
+        let mut out = Samples::default();
         out.limit = Some(MAX_TENANT_SERIES);
         catalog.each::<Quotas>(&(), |name, record| {
             let used = quota::used(&record, now);
@@ -62,13 +64,15 @@ impl Collector {
             }
         })?;
 
-        let (mut histories, mut pinned) = (std::mem::take(&mut self.histories), HashSet::new());
+        let mut histories = std::mem::take(&mut self.histories);
+        let mut pinned = HashSet::new();
         let mut incomplete = 0_u32;
         for tenant in tenants.iter().take_while(|_| !services.stop_fetching.is_cancelled()) {
             let omitted = out.omitted;
             out.limit = Some(MAX_SERIES.min(out.count + MAX_TENANT_SERIES));
             let mut report = || -> Result<(), WorkError> {
-                let (id, since) = (tenant.id, self.previous.0);
+                let id = tenant.id;
+                let since = self.previous.0;
                 let mut history = histories.remove(&id).unwrap_or_else(|| History::new(since));
                 history.update(services, id, changed.as_ref().is_none_or(|c| c.contains(&id)))?;
                 let packs = self.outlines(services, id, &mut pinned);

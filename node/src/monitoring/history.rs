@@ -146,7 +146,8 @@ impl History {
 
     fn read_alerts(&mut self, catalog: &Catalog, tenant: TenantId) -> Result<()> {
         loop {
-            let (from, to) = ((tenant, self.next_alert), (tenant, u64::MAX));
+            let from = (tenant, self.next_alert);
+            let to = (tenant, u64::MAX);
             let alerts = catalog.view().between::<Alerts>(&from, &to, ALERT_BATCH)?;
             if alerts.is_empty() {
                 return Ok(());

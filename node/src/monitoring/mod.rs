@@ -89,7 +89,8 @@ impl Exporter {
     }
 
     fn render(&self, recorded: &PrometheusHandle) -> String {
-        let (recorded, mut deleted) = (recorded.render(), HashMap::new());
+        let recorded = recorded.render();
+        let mut deleted = HashMap::new();
         let mut text = self.process.samples().render();
         // The recorder cannot remove a counter, so those of deleted tenants are filtered here.
         for line in recorded.split_inclusive('\n') {

@@ -28,7 +28,8 @@ const LONGEST_REST: Duration = Duration::from_secs(600);
 
 /// Releases idle resources and publishes budget usage until shutdown.
 pub async fn watch(admin: AdminService, log: LogStore, caches: Caches, stop: CancellationToken) {
-    let (services, engine) = (admin.base.services(), admin.base.engine());
+    let services = admin.base.services();
+    let engine = admin.base.engine();
     loop {
         engine.drop_idle(Instant::now());
         engine.sweep_caches().await;
@@ -83,7 +84,8 @@ pub async fn count(catalog: Catalog, stop: CancellationToken) {
 
 fn catalog_budgets(services: &Services, log: &LogStore, caches: &Caches) -> [Budget; 3] {
     let archive = services.catalog.store().archive_budget();
-    let ((used, limit), pages) = (log.cached(), caches.catalog_state.0);
+    let (used, limit) = log.cached();
+    let pages = caches.catalog_state.0;
     // sled does not report its cache usage, so estimate it from the size on disk.
     let stored = services.catalog.store().bytes_on_disk().unwrap_or(pages);
     [
@@ -94,10 +96,13 @@ fn catalog_budgets(services: &Services, log: &LogStore, caches: &Caches) -> [Bud
 }
 
 fn ingestion_budgets(services: &Services) -> [Budget; 6] {
-    let (credit, blocks, manifests) = (&services.credit, &services.blocks, &services.manifests);
-    let (remote, (packs, most_packs)) = (&services.remote_credit, services.packs.budget());
-    let (entries, most) =
-        (manifests.entries() * MANIFEST_ENTRY, manifests.max_entries() * MANIFEST_ENTRY);
+    let credit = &services.credit;
+    let blocks = &services.blocks;
+    let manifests = &services.manifests;
+    let remote = &services.remote_credit;
+    let (packs, most_packs) = services.packs.budget();
+    let entries = manifests.entries() * MANIFEST_ENTRY;
+    let most = manifests.max_entries() * MANIFEST_ENTRY;
     [
         Budget { name: "credit", used: credit.in_use(), limit: credit.limit() },
         Budget { name: "credit_remote", used: remote.in_use(), limit: remote.limit() },

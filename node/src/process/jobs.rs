@@ -31,8 +31,8 @@ fn spawn(services: &Arc<Services>, job: impl TenantJob) {
 fn glue_names(config: &Config) -> Option<Box<GlueName>> {
     let glue = glue_options(config);
     let account = glue.catalog_id.filter(|_| config.glue.enabled)?;
-    let (arn, prefix) =
-        (format!("arn:aws:glue:{}:{account}", glue.access.region), glue.database_prefix);
+    let arn = format!("arn:aws:glue:{}:{account}", glue.access.region);
+    let prefix = glue.database_prefix;
     Some(Box::new(move |slug: &str, layer: Layer, table: &str| {
         (
             arn.clone(),
@@ -59,7 +59,8 @@ pub(super) fn start(
     engine: &Arc<QueryEngine>,
     admin: &AdminService,
 ) -> Result<(), Error> {
-    let (config, services) = (&parts.config, &parts.services);
+    let config = &parts.config;
+    let services = &parts.services;
     for kind in JobKind::ALL {
         spawn(services, Builder::new(Arc::clone(services), Arc::clone(engine), kind));
     }
@@ -82,7 +83,8 @@ pub(super) fn start(
         },
     );
     if let Some(glue) = lakewright_server::options::glue(config, services)? {
-        let (catalog, publisher) = (services.catalog.clone(), Arc::clone(&admin.publisher));
+        let catalog = services.catalog.clone();
+        let publisher = Arc::clone(&admin.publisher);
         spawn(services, GlueCheck { catalog, publisher, glue, every: config.glue.check_every });
     }
     spawn(services, PublishJob(Arc::clone(&admin.publisher)));

@@ -47,7 +47,8 @@ pub fn engine(
     let temp_dir = parts.config.spill_dir();
     recreate_dir(&temp_dir)
         .map_err(|e| startup_error(&format!("emptying {}", temp_dir.display()), e))?;
-    let (spill, caches) = (flight.spill_bytes.0, parts.config.caches());
+    let spill = flight.spill_bytes.0;
+    let caches = parts.config.caches();
     let (per_tenant, memory) =
         parts.config.query_memory(lakewright_server::platform::memory::limit_bytes());
     let is_remote = parts.config.storage.url.as_ref().is_some_and(|url| url.starts_with("s3://"));
@@ -180,7 +181,8 @@ pub fn service(
     let current = Arc::new(parts.links.barrier.clone());
     let catalog = engine.catalog().clone();
     let logins = LoginLog::new(&engine);
-    let (node, links) = (parts.services.node, &parts.links);
+    let node = parts.services.node;
+    let links = &parts.links;
     let nodes = ClusterNodes { node, peers: Arc::clone(&links.peers), log: links.here.clone() };
     let service = SqlService::from(FlightParts {
         node,

@@ -106,7 +106,8 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         &tasks,
     )
     .await?;
-    let (log, caches) = (parts.raft.log_store(), parts.config.caches());
+    let log = parts.raft.log_store();
+    let caches = parts.config.caches();
     tasks.spawn_loop("budgets", (service.clone(), log, caches), |(admin, log, caches), stop| {
         budgets::watch(admin, log, caches, stop)
     });
@@ -237,7 +238,8 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
 
 /// Waits for the work in progress. Returns the time left for clients to receive their last rows.
 async fn finish_work(parts: &RunningNode, sql: &SqlService) -> Duration {
-    let (config, work) = (&parts.config, &parts.services.in_progress);
+    let config = &parts.config;
+    let work = &parts.services.in_progress;
     tokio::time::sleep(config.node.shutdown_delay).await;
     let started = Instant::now();
     let was_busy = work.has(Work::Statement);
@@ -259,7 +261,8 @@ async fn finish_work(parts: &RunningNode, sql: &SqlService) -> Duration {
 
 /// Records this node's Raft state in the lake.
 async fn witness(parts: &RunningNode) -> Result<Witness, Error> {
-    let (services, links) = (&parts.services, &parts.links);
+    let services = &parts.services;
+    let links = &parts.links;
     let begin = || {
         let claim =
             Claim { instance: &links.instance, process: &links.process, address: &links.address };

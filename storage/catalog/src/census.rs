@@ -58,7 +58,8 @@ impl Census {
             let max_count = max_count.entry(name).or_default();
             *max_count = count.max(*max_count);
         })?;
-        (self.seen, self.max_count) = (version, max_count);
+        self.seen = version;
+        self.max_count = max_count;
         Ok(())
     }
 

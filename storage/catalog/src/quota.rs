@@ -201,7 +201,8 @@ mod tests {
     #[test]
     fn backfills_leave_a_fifth_of_the_daily_quota() {
         let mut q = Quota::default();
-        let (mut now, mut history) = (T0, 0);
+        let mut now = T0;
+        let mut history = 0;
         for _ in 0..100 {
             history += granted(decide(&mut q, &request(1, QuotaClass::Backfill, 20), now));
             now += 3 * SECOND;

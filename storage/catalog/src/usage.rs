@@ -88,8 +88,9 @@ impl DroppedObjects {
     }
 
     fn read_now(catalog: &Catalog) -> Result<Self> {
-        let (mut found, mut from, last) =
-            (Self::default(), (0, FileId(Uuid::nil())), (u64::MAX, FileId(Uuid::max())));
+        let mut found = Self::default();
+        let mut from = (0, FileId(Uuid::nil()));
+        let last = (u64::MAX, FileId(Uuid::max()));
         loop {
             let slice = catalog.view().between::<Dropped>(&from, &last, SLICE)?;
             let next = slice

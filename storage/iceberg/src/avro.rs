@@ -110,7 +110,8 @@ impl Writer<'_> {
     /// Returns the URL and the size of the object.
     async fn upload(&self, memory: &FileIO, suffix: &str) -> Result<(String, i64)> {
         let input = memory.new_input(BUFFER).map_err(invalid)?;
-        let (key, bytes) = (self.names.metadata(suffix), input.read().await.map_err(invalid)?);
+        let key = self.names.metadata(suffix);
+        let bytes = input.read().await.map_err(invalid)?;
         let bytes = Format::Avro.seal(bytes.to_vec()).map_err(invalid)?;
         let size = bytes.len() as i64;
         self.store.put(&key, bytes.into()).await?;

@@ -18,7 +18,8 @@ const CONCURRENCY: usize = 8;
 /// Deletes the objects that only snapshots before catalog version `oldest` use.
 #[boxed]
 pub async fn delete_unused(store: &Store, directory: &str, oldest: u64) -> Result<()> {
-    let (mut used, mut is_found) = (HashSet::new(), false);
+    let mut used = HashSet::new();
+    let mut is_found = false;
     let mut objects = store.list(&format!("{directory}/metadata"));
     while let Some(object) = objects.try_next().await? {
         let key: &str = object.location.as_ref();

@@ -59,7 +59,8 @@ impl Writer<'_> {
     /// Returns the manifest entry of a file or of its converted copy.
     pub(crate) async fn data_entry(&self, listed: &SilverFile) -> Result<Entry> {
         let file = &listed.file;
-        let (mut key, mut size) = (file.path.clone(), file.size);
+        let mut key = file.path.clone();
+        let mut size = file.size;
         let mut reader = FileReader::open(self.store, &key, size).await?;
         if moved_day(listed).is_some()
             || !schema::is_readable(reader.schema(), &self.schema)

@@ -63,7 +63,8 @@ impl Writer<'_> {
 
     async fn add_version_rows(&self, file: &DataFile, rows: &mut RoaringTreemap) -> Result<()> {
         let reader = FileReader::open(self.store, &file.path, file.size).await?;
-        let (mut batches, mut position) = (reader.stream(Some(&["_change"]))?, 0);
+        let mut batches = reader.stream(Some(&["_change"]))?;
+        let mut position = 0;
         while let Some(batch) = batches.try_next().await? {
             let kinds = batch.columns().first().and_then(|kinds| kinds.as_string_opt::<i32>());
             for kind in kinds.ok_or_else(|| invalid(format!("{} lacks _change", file.path)))? {

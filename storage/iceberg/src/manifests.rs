@@ -91,7 +91,8 @@ impl Writer<'_> {
         let mut old: HashMap<&str, &ManifestFile> =
             previous.iter().filter_map(|m| Some((tag_of(&m.manifest_path)?, m))).collect();
         let is_reusable = |manifest: &&ManifestFile| !(purge && manifest.has_deleted_files());
-        let (mut manifests, mut changed) = (Vec::new(), Vec::new());
+        let mut manifests = Vec::new();
+        let mut changed = Vec::new();
         for group in groups(files, self.day) {
             let needs_deletes = group.files.iter().any(|f| f.vector.is_some());
             if old.get(group.data_tag.as_str()).is_some_and(is_reusable)
@@ -106,15 +107,18 @@ impl Writer<'_> {
         let mut known = HashMap::new();
         for manifest in old.values() {
             for entry in read_manifest(self.store, &self.names.directory, manifest).await? {
-                let (path, size) = (entry.file.file_path(), entry.file.file_size_in_bytes());
+                let path = entry.file.file_path();
+                let size = entry.file.file_size_in_bytes();
                 let tag = tag_of(path).map_or_else(|| data_tag(path, size), str::to_owned);
                 known.insert(tag, entry);
             }
         }
         let mut live = HashSet::new();
-        let (mut last_data, mut last_deletes): (Pending, Pending) = (None, None);
+        let mut last_data: Pending = None;
+        let mut last_deletes: Pending = None;
         for group in changed {
-            let (mut data, mut deletes) = (Vec::new(), Vec::new());
+            let mut data = Vec::new();
+            let mut deletes = Vec::new();
             for files in group.files.chunks(CONCURRENCY) {
                 let reads: Vec<_> = files.iter().map(|file| self.entries(file, &known)).collect();
                 for (file, deleted) in try_join_all(reads).await? {

@@ -14,8 +14,10 @@ use crate::days::PARTITION_DAY;
 /// Returns an entry with the counts and bounds of the top-level columns.
 pub(crate) fn entry(groups: &[RowGroupMetaData], schema: &Schema) -> DataFileBuilder {
     let rows: u64 = groups.iter().map(|group| group.num_rows().unsigned_abs()).sum();
-    let (mut values, mut nulls) = (HashMap::new(), HashMap::new());
-    let (mut lower, mut upper) = (HashMap::new(), HashMap::new());
+    let mut values = HashMap::new();
+    let mut nulls = HashMap::new();
+    let mut lower = HashMap::new();
+    let mut upper = HashMap::new();
     for (index, chunk) in groups.iter().take(1).flat_map(RowGroupMetaData::columns).enumerate() {
         let [name] = chunk.column_path().parts() else { continue };
         let Some(column) = schema.as_struct().field_by_name(name) else { continue };

@@ -80,7 +80,8 @@ pub fn with_table(
     // The metrics of packs stay in the models that they have without this one.
     model.metrics.retain(|metric| metric.origin.pack.is_empty());
     let mut all = Definitions { models: vec![Arc::new(model)], ..Definitions::default() };
-    let (weight, defined) = (weight(&all) + text.len(), for_tenant(view, tenant)?);
+    let weight = weight(&all) + text.len();
+    let defined = for_tenant(view, tenant)?;
     all = Definitions {
         models: [defined.models.clone(), all.models].concat(),
         ..Definitions::clone(&defined)
@@ -139,7 +140,8 @@ fn propose(
     if !adds_metrics && *for_tenant(view, tenant)? == Definitions::default() {
         return Ok(None);
     }
-    let (mut pins, mut proposed) = (view.scan::<PackPins>(&tenant)?, Vec::new());
+    let mut pins = view.scan::<PackPins>(&tenant)?;
+    let mut proposed = Vec::new();
     for files in packs {
         let pack = Pack::parse(files)
             .map_err(|e| Error::new(ErrorCode::InvalidArgument, format!("the pack has {e}")))?;

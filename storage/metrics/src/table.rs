@@ -121,7 +121,8 @@ impl TableFile {
             _ => None,
         });
         for (name, places) in numbers.take(MAX_NUMBERS) {
-            let (column, words) = (quote::identifier(name), name.replace('_', " "));
+            let column = quote::identifier(name);
+            let words = name.replace('_', " ");
             add(
                 format!("sum_of_{name}"),
                 format!("Total {words}"),
@@ -203,7 +204,8 @@ fn take_name(text: &str, taken: &mut BTreeSet<String>) -> String {
         stem.insert_str(0, "metric_");
     }
     let stem = stem[..stem.floor_char_boundary(STEM_BYTES)].trim_end_matches('_');
-    let (mut name, mut number) = (stem.to_owned(), 1);
+    let mut name = stem.to_owned();
+    let mut number = 1;
     while values::name(&name).is_err() || !taken.insert(name.clone()) {
         number += 1;
         name = format!("{stem}_{number}");

@@ -53,7 +53,8 @@ pub struct Packed {
 
 impl Packed {
     fn clear(&mut self, rows: usize, columns: usize) {
-        (self.rows, self.columns) = (rows, columns);
+        self.rows = rows;
+        self.columns = columns;
         self.strips.clear();
         self.strips.resize(columns.div_ceil(PANEL) * rows, Aligned([0.0; PANEL]));
     }
@@ -172,10 +173,13 @@ mod tests {
     fn every_kernel_adds_the_product_and_preserves_padding() {
         let some = |count: usize| (0..count).map(|n| (n * 7 % 11) as f32 - 5.0).collect::<Vec<_>>();
         for (rows, depth, columns) in [(1, 1, 1), (9, 200, 33), (16, 384, 64), (5, 31, 7)] {
-            let (all, right, step) = (some(rows * (depth + 2)), some(columns * depth), columns + 1);
+            let all = some(rows * (depth + 2));
+            let right = some(columns * depth);
+            let step = columns + 1;
             let left = Rows::new(&all, depth + 2).columns(1, depth);
             for is_transposed in [false, true] {
-                let (mut packed, mut exact) = (Packed::default(), vec![1.0; rows * step]);
+                let mut packed = Packed::default();
+                let mut exact = vec![1.0; rows * step];
                 match is_transposed {
                     true => packed.set_columns(Rows::new(&right, depth)),
                     false => packed.set_rows(Rows::new(&right, columns)),

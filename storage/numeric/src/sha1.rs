@@ -56,7 +56,8 @@ impl Sha1Batch {
 
     fn hash_pending(&mut self) {
         let pending = &self.lanes[..std::mem::take(&mut self.pending)];
-        let (first, mut state) = (self.digests.len(), self.start);
+        let first = self.digests.len();
+        let mut state = self.start;
         self.digests.resize(first + pending.len(), [0; 20]);
         for at in 0..pending.iter().map(Vec::len).max().unwrap_or(0) / BLOCK {
             // A lane whose message has ended hashes zeros, and that result is ignored.

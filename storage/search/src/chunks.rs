@@ -50,7 +50,8 @@ impl Tokens<'_> {
             return;
         }
         let Some((separator, others)) = separators.split_first() else {
-            let (mut token, end) = (self.at(range.start), self.at(range.end));
+            let mut token = self.at(range.start);
+            let end = self.at(range.end);
             let mut begin = range.start;
             while token + limit < end {
                 // Prefer a space, so that a code or long word stays in one chunk.

@@ -40,15 +40,20 @@ impl Excerpt {
 impl fmt::Display for Excerpt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mark = |is_cut: bool| if is_cut { ELLIPSIS } else { "" };
-        let (start, end) = (mark(self.part.start > 0), mark(self.part.end < self.passage.len()));
+        let start = mark(self.part.start > 0);
+        let end = mark(self.part.end < self.passage.len());
         write!(f, "{start}{}{end}", self.passage[self.part.clone()].trim())
     }
 }
 
 /// Splits a text into sentences and lines, and those into pieces of at most `max_chars`.
 fn sentences(text: &str, max_chars: usize) -> Vec<Range<usize>> {
-    let (mut all, mut start, mut chars) = (Vec::new(), 0, 0);
-    let (mut previous, mut has_ended, mut word) = (' ', false, 0);
+    let mut all = Vec::new();
+    let mut start = 0;
+    let mut chars = 0;
+    let mut previous = ' ';
+    let mut has_ended = false;
+    let mut word = 0;
     for (at, c) in text.char_indices() {
         if previous.is_whitespace() && !c.is_whitespace() {
             word = at;
@@ -57,11 +62,14 @@ fn sentences(text: &str, max_chars: usize) -> Vec<Range<usize>> {
         if is_next || chars >= max_chars {
             let end = if is_next || word <= start { at } else { word };
             all.push(start..end);
-            (start, chars, has_ended) = (end, text[end..at].chars().count(), false);
+            start = end;
+            chars = text[end..at].chars().count();
+            has_ended = false;
         }
         has_ended |= matches!(c, '\n' | '。' | '！' | '？')
             || c.is_whitespace() && matches!(previous, '.' | '!' | '?');
-        (previous, chars) = (c, chars + 1);
+        previous = c;
+        chars = chars + 1;
     }
     all.push(start..text.len());
     all
@@ -84,7 +92,8 @@ impl<'a> Excerpts<'a> {
         let mut words: Vec<&String> = self.query.terms.iter().collect();
         words.sort_unstable();
         words.dedup();
-        let (mut scores, mut total) = (vec![0.0; terms.len()], 0.0);
+        let mut scores = vec![0.0; terms.len()];
+        let mut total = 0.0;
         for has in words.into_iter().map(|word| holders(word)) {
             let count = has.iter().filter(|has| **has).count();
             if count == 0 {
@@ -133,14 +142,17 @@ impl<'a> Excerpts<'a> {
             left = rest.unwrap_or(left);
             rest.is_some()
         };
-        let (mut first, mut last) = (best, best);
+        let mut first = best;
+        let mut last = best;
         loop {
             // What follows comes first, because an answer follows its heading or question.
-            let (after, before) = (take(last + 1), first > 0 && take(first - 1));
+            let after = take(last + 1);
+            let before = first > 0 && take(first - 1);
             if !after && !before {
                 break;
             }
-            (first, last) = (first - usize::from(before), last + usize::from(after));
+            first = first - usize::from(before);
+            last = last + usize::from(after);
         }
         excerpt(places[first].start..places[last].end)
     }

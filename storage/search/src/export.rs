@@ -156,7 +156,8 @@ struct Stage<'a> {
 
 impl Stage<'_> {
     async fn download(&self, key: &str) -> Result<()> {
-        let (bytes, path) = (self.store.get(key).await?, Path::new(&self.uri).join(key));
+        let bytes = self.store.get(key).await?;
+        let path = Path::new(&self.uri).join(key);
         blocking(move || {
             path.parent().map_or(Ok(()), std::fs::create_dir_all).map_err(failed)?;
             std::fs::write(path, bytes).map_err(failed)
@@ -183,7 +184,8 @@ impl Stage<'_> {
         fragment: FileFragment,
         missing: &mut HashMap<RowId, Chunk>,
     ) -> Result<Compared> {
-        let (mut live, mut ended) = (Vec::new(), Vec::new());
+        let mut live = Vec::new();
+        let mut ended = Vec::new();
         let is_intact = fragment.metadata().files.len() == 1
             && keys(fragment.metadata()).all(|key| self.present.contains(&key));
         if is_intact {
@@ -248,7 +250,8 @@ impl Stage<'_> {
         }
         let per_file = (FILE_FLOATS / width.max(1)).clamp(1, FILE_ROWS);
         let mut added: Vec<Chunk> = missing.into_values().collect();
-        let (mut removed_fragment_ids, mut updated_fragments) = (Vec::new(), Vec::new());
+        let mut removed_fragment_ids = Vec::new();
+        let mut updated_fragments = Vec::new();
         compared.sort_by_key(|compared| compared.live.len());
         for Compared { fragment, live, ended } in compared {
             let stored = fragment.metadata().physical_rows.unwrap_or_default();

@@ -69,7 +69,8 @@ pub(super) struct FlatRows<const N: usize> {
 impl<const N: usize> FlatRows<N> {
     pub fn write(dir: &Path, rows: usize, columns: [&StringArray; N]) -> Result<Self> {
         let texts = (0..rows).flat_map(|row| columns.map(|column| column.value(row).as_bytes()));
-        let (mut offsets, mut end) = (Vec::with_capacity(rows * N + 1), 0);
+        let mut offsets = Vec::with_capacity(rows * N + 1);
+        let mut end = 0;
         offsets.push(end);
         let texts = texts.inspect(|text| {
             end += text.len();

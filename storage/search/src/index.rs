@@ -80,7 +80,8 @@ pub struct Index {
 impl Index {
     pub(super) fn new(segments: Vec<Arc<Segment>>, vectors: Vec<Arc<Segment>>) -> Self {
         let mut newer: HashSet<u64> = HashSet::new();
-        let (mut out, mut texts) = (Vec::with_capacity(segments.len()), Vec::new());
+        let mut out = Vec::with_capacity(segments.len());
+        let mut texts = Vec::new();
         let none = text_id("");
         for (number, segment) in segments.into_iter().enumerate().rev() {
             let mut replaced = Vec::new();

@@ -52,7 +52,8 @@ impl LocalCopy {
     }
 
     fn sums(&self, file: &Path) -> Option<&Sums> {
-        let (file, folder): (&str, &str) = (file.as_ref(), self.dir.file_name()?.to_str()?);
+        let file: &str = file.as_ref();
+        let folder: &str = self.dir.file_name()?.to_str()?;
         self.files.get(file.split_once(folder)?.1.strip_prefix('/')?)
     }
 }

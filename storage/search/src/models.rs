@@ -148,7 +148,8 @@ impl Models {
                 sha.update(part);
             }
         }
-        let (hash, mut hashes) = (hex::encode(&sha.finalize()[..8]), self.hashes.lock());
+        let hash = hex::encode(&sha.finalize()[..8]);
+        let mut hashes = self.hashes.lock();
         if hashes.len() >= HASHES {
             hashes.clear();
         }

@@ -38,7 +38,8 @@ pub(super) fn fuse(candidates: &[Candidate]) -> Vec<Found> {
     let best = best_bm25(candidates);
     // Use the observed range, because some models give all texts a cosine above 0.7.
     let cosines = || candidates.iter().filter_map(|c| c.cosine);
-    let (low, high) = (cosines().fold(f32::MAX, f32::min), cosines().fold(f32::MIN, f32::max));
+    let low = cosines().fold(f32::MAX, f32::min);
+    let high = cosines().fold(f32::MIN, f32::max);
     let scale = |cosine: f32| if high > low { (cosine - low) / (high - low) } else { 1.0 };
     let score = |c: &Candidate| {
         let keyword = c.bm25 / best;

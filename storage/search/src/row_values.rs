@@ -48,8 +48,10 @@ impl RowValues {
     /// Adds rows.
     pub fn push(&mut self, batch: &RecordBatch) -> Result<()> {
         let text = |at: usize| cast(batch.column(at), &DataType::Utf8);
-        let (scopes, keys) = (text(0)?, text(1)?);
-        let (scopes, keys) = (scopes.as_string::<i32>(), keys.as_string::<i32>());
+        let scopes = text(0)?;
+        let keys = text(1)?;
+        let scopes = scopes.as_string::<i32>();
+        let keys = keys.as_string::<i32>();
         for at in 0..batch.num_rows() {
             self.places.insert(row_id(scopes.value(at), keys.value(at)), self.rows.num_rows() + at);
         }

@@ -64,8 +64,8 @@ impl Format {
         let texts = texts.ok_or_else(|| missing_column("text"))?;
         let mut analyzer = Analyzer::default();
         let terms: StringArray = texts.iter().map(|text| Some(analyzer.terms(text?))).collect();
-        let (mut fields, mut columns) =
-            (chunks.schema().fields().to_vec(), chunks.columns().to_vec());
+        let mut fields = chunks.schema().fields().to_vec();
+        let mut columns = chunks.columns().to_vec();
         fields.push(Arc::new(Field::new(self.column(), DataType::Utf8, true)));
         columns.push(Arc::new(terms));
         Ok(RecordBatch::try_new(Arc::new(Schema::new(fields)), columns)?)
@@ -197,7 +197,8 @@ pub async fn write(parent_dir: &Path, rows: RecordBatch) -> Result<Bytes> {
     let to_error = lance_error("the index of a new search segment");
     if has_text {
         let format = Format::of(&dataset);
-        let (columns, params) = ([format.column()], format.params());
+        let columns = [format.column()];
+        let params = format.params();
         let made = dataset.create_index(&columns, IndexType::Inverted, None, &params, true).await;
         made.map_err(&to_error)?;
     }
@@ -320,7 +321,8 @@ fn content(
             .and_then(|c| c.as_string_opt::<i32>())
             .ok_or_else(|| missing_column(name))
     };
-    let (scopes, keys) = (text("_key_scope")?, text("_source_key")?);
+    let scopes = text("_key_scope")?;
+    let keys = text("_source_key")?;
     let rows = (0..all.num_rows()).map(|i| row_id(scopes.value(i), keys.value(i))).collect();
     let columns = [scopes, keys, text("text")?, text("hash")?];
     Ok((rows, Content::Chunks(FlatRows::write(dir, all.num_rows(), columns)?)))
@@ -334,7 +336,8 @@ impl Segment {
         session: Arc<Session>,
         cells: Option<Arc<Cells>>,
     ) -> Result<Self> {
-        let (parent_dir, size) = (parent_dir.to_owned(), bytes.len());
+        let parent_dir = parent_dir.to_owned();
+        let size = bytes.len();
         let (copy, place) = blocking(move || {
             let place = SegmentDir::new(&parent_dir)?;
             Ok((unzip_into(&bytes, &place.0)?, place))

@@ -71,7 +71,8 @@ impl Segments {
     /// Creates a cache of `memory` bytes. Segments are unpacked under `dir`, which the node clears
     /// at startup.
     pub fn new(dir: PathBuf, memory: usize, embedder: Embedder) -> Self {
-        let (words, descriptions) = (memory / 8, memory / 64);
+        let words = memory / 8;
+        let descriptions = memory / 64;
         Self {
             dir,
             embedder,
@@ -97,7 +98,8 @@ impl Segments {
         if let Some(known) = self.touch(&ids) {
             return Ok(known);
         }
-        let (slots, mut opened) = (self.slots(&ids), Vec::with_capacity(ids.len()));
+        let slots = self.slots(&ids);
+        let mut opened = Vec::with_capacity(ids.len());
         // Open sequentially, because each segment is fully buffered while it is opened.
         for (file, slot) in files.iter().chain(&vectors).zip(&slots) {
             opened

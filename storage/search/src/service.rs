@@ -182,7 +182,8 @@ impl Service {
         let response = send(request, purpose).await.map_err(|e| {
             service_error(e.source().map_or_else(|| e.to_string(), |cause| format!("{e}: {cause}")))
         })?;
-        let (status, bytes) = (response.status(), response.bytes().await);
+        let status = response.status();
+        let bytes = response.bytes().await;
         let bytes = bytes.map_err(|e| service_error(e.to_string()))?;
         if !status.is_success() {
             let detail: String = String::from_utf8_lossy(&bytes).chars().take(300).collect();

@@ -61,7 +61,8 @@ impl Lake {
 
     async fn store(&self, rows: RecordBatch) -> DataFile {
         let bytes = self.segments.write(rows).await.unwrap();
-        let (id, size) = (FileId::generate(), bytes.len() as u64);
+        let id = FileId::generate();
+        let size = bytes.len() as u64;
         let path = format!("{id}.lance.zip");
         self.store.put(&Path::from(path.as_str()), bytes.into()).await.unwrap();
         DataFile {
@@ -139,7 +140,8 @@ async fn segments_without_terms_remain_searchable() {
 
 #[tokio::test]
 async fn the_exact_match_outranks_shorter_near_matches() {
-    let (digest, other) = ("9f".repeat(64) + "ed", "9f".repeat(64) + "e");
+    let digest = "9f".repeat(64) + "ed";
+    let other = "9f".repeat(64) + "e";
     let cases = [
         ("WHO", "the WHO report", "who is who"),
         ("us", "sold in the US", "use"),
@@ -160,7 +162,8 @@ async fn the_exact_match_outranks_shorter_near_matches() {
         ("\"to be or not to be\"", "To be, or not to be", "not to be or to be"),
         ("\"cold storage\" price", "cold storage", "price storage cold"),
     ];
-    let (mut lake, mut chunks) = (Lake::new(), Chunks::default());
+    let mut lake = Lake::new();
+    let mut chunks = Chunks::default();
     for (query, exact, near) in cases {
         chunks.push(("s", query), 0, Some(&format!("{exact}{}", " filler".repeat(30))), "h");
         (0..60).for_each(|n| chunks.push(("s", &format!("{near}/{n}")), 0, Some(near), "h"));
@@ -182,7 +185,8 @@ async fn hybrid_search_keeps_keyword_matches_whose_vectors_are_distant_or_missin
     rows.push(("code".into(), "introduction".into(), 0.0));
     rows.push(("code".into(), "replace with VX900".into(), 3.0));
     rows.push(("name".into(), "signed by Okonkwo".into(), 3.0));
-    let (mut lake, mut chunks) = (Lake::new(), Chunks::default());
+    let mut lake = Lake::new();
+    let mut chunks = Chunks::default();
     rows.iter().for_each(|(key, text, _)| chunks.push(("s", key), 0, Some(text), "h"));
     chunks.push(("s", "pending"), 0, Some("rusty old valve"), "h");
     lake.put(chunks).await;
@@ -254,7 +258,8 @@ async fn vector_search_matches_an_exact_scan_with_deletes_and_filters() {
 }
 
 async fn compare_with_an_exact_scan(width: usize) {
-    let (mut lake, mut random) = (Lake::new(), StdRng::seed_from_u64(1));
+    let mut lake = Lake::new();
+    let mut random = StdRng::seed_from_u64(1);
     // Unclustered and all positive, like the vectors of some models.
     let mut vector = || unit((0..width).map(|_| random.random_range(0.0..1.0)).collect()).unwrap();
     let all: Vec<(String, Vec<f32>)> = (0..3_000).map(|n| (n.to_string(), vector())).collect();
@@ -273,7 +278,8 @@ async fn compare_with_an_exact_scan(width: usize) {
     for (index, rows) in [(&*index, live), (&index.only(&chosen), &live[..30])] {
         let mut found = 0;
         for _ in 0..20 {
-            let (query, mut exact) = (vector(), rows.iter().collect::<Vec<_>>());
+            let query = vector();
+            let mut exact = rows.iter().collect::<Vec<_>>();
             exact.sort_by(|a, b| dot(&b.1, &query).total_cmp(&dot(&a.1, &query)));
             let hits = index.find(None, Some(&query), Quota::rows(10)).await.unwrap();
             found += hits.iter().filter(|hit| exact[..10].iter().any(|e| e.0 == hit.row.1)).count();

@@ -54,11 +54,14 @@ async fn scorer(
     if terms.is_empty() {
         return Ok(None);
     }
-    let (mut length, mut chunks, mut with) = (0, 0, vec![0; terms.len()]);
+    let mut length = 0;
+    let mut chunks = 0;
+    let mut with = vec![0; terms.len()];
     for index in indexes {
         let counted = words_of(index.as_ref())?.bm25_stats_for_terms(&terms, None).await;
         let (own_length, own_chunks, own_with) = counted.map_err(&to_error)?;
-        (length, chunks) = (length + own_length, chunks + own_chunks);
+        length = length + own_length;
+        chunks = chunks + own_chunks;
         with.iter_mut().zip(own_with).for_each(|(all, own)| *all += own);
     }
     let with: HashMap<String, usize> = terms.into_iter().zip(with).collect();
@@ -98,7 +101,8 @@ fn plan(
     limit: usize,
     scorer: Arc<MemBM25Scorer>,
 ) -> Result<Arc<dyn ExecutionPlan>> {
-    let (dataset, to_error) = (Arc::clone(&segment.dataset), lance_error("a search segment"));
+    let dataset = Arc::clone(&segment.dataset);
+    let to_error = lance_error("a search segment");
     let column = Some(Format::of(&dataset).column().to_owned());
     let params = FtsSearchParams::new().with_limit(Some(limit));
     match how {

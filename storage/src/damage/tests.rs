@@ -57,7 +57,8 @@ fn plain_file(groups: usize, rows: i64) -> Vec<u8> {
 
 #[tokio::test]
 async fn every_changed_byte_and_every_cut_of_a_parquet_file_is_an_error() {
-    let (lake, file) = (Lake::new(), Format::Parquet.seal(plain_file(2, 20)).unwrap());
+    let lake = Lake::new();
+    let file = Format::Parquet.seal(plain_file(2, 20)).unwrap();
     for at in 0..file.len() {
         for damaged in [flipped(&file, at), file[..at].to_vec()] {
             lake.overwrite(DATA, &damaged).await;
@@ -75,7 +76,8 @@ async fn every_changed_byte_and_every_cut_of_a_parquet_file_is_an_error() {
 async fn files_with_and_without_checksums_have_the_same_rows() {
     // The last footer is longer than the first request.
     for (groups, rows) in [(0, 0), (3, 20_000), (1_200, 1)] {
-        let (lake, plain) = (Lake::new(), plain_file(groups, rows));
+        let lake = Lake::new();
+        let plain = plain_file(groups, rows);
         let mut results = Vec::new();
         for file in [Format::Parquet.seal(plain.clone()).unwrap(), plain] {
             lake.overwrite(DATA, &file).await;
@@ -88,7 +90,8 @@ async fn files_with_and_without_checksums_have_the_same_rows() {
 
 #[tokio::test]
 async fn a_ranged_read_fails_only_in_the_damaged_block() {
-    let (lake, file) = (Lake::new(), Format::Parquet.seal(plain_file(1, 30_000)).unwrap());
+    let lake = Lake::new();
+    let file = Format::Parquet.seal(plain_file(1, 30_000)).unwrap();
     lake.overwrite(DATA, &flipped(&file, 2 * BLOCK as usize + 9)).await;
     let size = file.len() as u64;
     let input = Input::open(Arc::clone(lake.store.inner()), DATA, size, false).await.unwrap();
@@ -101,7 +104,8 @@ async fn a_ranged_read_fails_only_in_the_damaged_block() {
 
 #[test]
 fn block_checksums_do_not_depend_on_the_sizes_of_writes() {
-    let (file, mut sums) = (plain_file(1, 9_000), BlockSums::default());
+    let file = plain_file(1, 9_000);
+    let mut sums = BlockSums::default();
     file.chunks(7_001).for_each(|part| sums.append(part));
     assert_eq!(sums, BlockSums::of(&file));
 }
@@ -140,8 +144,10 @@ fn older_nodes_decode_sealed_objects() {
 
 #[tokio::test]
 async fn a_sidecar_protects_an_upload_and_is_deleted_with_it() {
-    let (lake, key) = (Lake::new(), format!("{UPLOAD}/in/a.csv"));
-    let (upload, file) = (lake.store.below(UPLOAD).unwrap(), Bytes::from(plain_file(1, 9_000)));
+    let lake = Lake::new();
+    let key = format!("{UPLOAD}/in/a.csv");
+    let upload = lake.store.below(UPLOAD).unwrap();
+    let file = Bytes::from(plain_file(1, 9_000));
     upload.put("in/a.csv", file.clone()).await.unwrap();
     assert_eq!(upload.list("").count().await, 1);
     assert_eq!(upload.get("in/a.csv").await.unwrap(), file);

@@ -39,7 +39,8 @@ pub fn encode_file(rows: &RoaringTreemap, data_file: &str) -> Result<Encoded> {
     let blob = encode_blob(rows)?;
     let mut bytes = PUFFIN.to_vec();
     bytes.extend_from_slice(&blob);
-    let (offset, length) = (PUFFIN.len() as u64, blob.len() as u64);
+    let offset = PUFFIN.len() as u64;
+    let length = blob.len() as u64;
     let footer = serde_json::json!({
         "blobs": [{
             "type": "deletion-vector-v1",

@@ -178,7 +178,8 @@ impl<J: Job> Scheduler<J> {
     fn finish(&mut self, done: Result<(Id, Finished<J::State>), JoinError>) -> Option<i64> {
         let (id, (state, outcome)) =
             done.unwrap_or_else(|e| (e.id(), (J::State::default(), Err(e.to_string()))));
-        let (tenant, now) = (self.tasks.remove(&id)?, self.job.now());
+        let tenant = self.tasks.remove(&id)?;
+        let now = self.job.now();
         let entry = self.entries.get_mut(&tenant)?;
         (entry.requested, entry.failures) = match outcome {
             Ok(next) => (next, 0),

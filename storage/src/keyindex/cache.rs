@@ -137,7 +137,8 @@ impl BlockCache {
     }
 
     pub(super) fn put_filter(&self, run: FileId, filter: Arc<Filter>, size: usize) {
-        let (mut filters, weight) = (self.filters.lock(), size + OVERHEAD);
+        let mut filters = self.filters.lock();
+        let weight = size + OVERHEAD;
         let cached = CachedFilter { filter, weight, used_at: Instant::now() };
         if filters.make_room(weight) && filters.by_run.insert(run, cached).is_none() {
             filters.weight += weight;

@@ -171,7 +171,8 @@ impl Limits {
     /// if it is at most twice the accumulated size, so layers grow geometrically.
     pub fn inline<'a>(&self, runs: &'a [IndexRun], fresh: u64) -> &'a [IndexRun] {
         let runs = self.divide(runs).1;
-        let (mut gathered, mut start) = (fresh, runs.len());
+        let mut gathered = fresh;
+        let mut start = runs.len();
         for layer in layers(runs).rev() {
             if entries(layer) > gathered.saturating_mul(2) {
                 break;

@@ -57,7 +57,8 @@ impl RunReader {
         let cache = BlockCache::new(0);
         let reader = v2::reader::Reader { store, run: &run, cache: &cache };
         if let Some(footer) = reader.read_footer().await? {
-            (run.entries, run.level_order) = (footer.entries, footer.age);
+            run.entries = footer.entries;
+            run.level_order = footer.age;
             run.keys = Some(RunKeys::new(footer.range(), None));
         } else if let Some(directory) = range::reader::Reader(reader).read_directory().await? {
             run.entries = directory.entries();
@@ -79,7 +80,8 @@ impl RunReader {
         if let Some(v2) = reader.v2() {
             v2.filter(run.entries as usize).await?;
         }
-        let (mut position, mut entries) = (Position::default(), Vec::new());
+        let mut position = Position::default();
+        let mut entries = Vec::new();
         loop {
             entries.clear();
             reader.scan(&mut position, &mut entries).await?;
@@ -132,7 +134,8 @@ impl RunReader {
         let (first, last) = self.run.range();
         let end = keys.partition_point(|key| u128::from_be_bytes(*key) <= last);
         let start = keys[..end].partition_point(|key| u128::from_be_bytes(*key) < first);
-        let (keys, done) = (&keys[start..end], &done[start..end]);
+        let keys = &keys[start..end];
+        let done = &done[start..end];
         if !done.contains(&false) {
             return Ok(Vec::new());
         }

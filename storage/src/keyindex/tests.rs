@@ -95,7 +95,8 @@ impl Lake {
     }
 
     fn target(&self) -> IndexTarget {
-        let (store, cache) = (self.store.clone(), Arc::clone(&self.cache));
+        let store = self.store.clone();
+        let cache = Arc::clone(&self.cache);
         IndexTarget { store, cache, tenant: TenantId(Uuid::nil()), table: "t".into() }
     }
 
@@ -107,7 +108,8 @@ impl Lake {
     }
 
     async fn scanned(&self, runs: &[IndexRun]) -> Vec<Entry> {
-        let (index, mut all) = (self.index(runs).await, Vec::new());
+        let index = self.index(runs).await;
+        let mut all = Vec::new();
         let scanned = scan_all(index.runs(), |entry| {
             all.push(entry);
             Ok(())

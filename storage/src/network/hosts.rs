@@ -68,7 +68,8 @@ impl HostRule {
 
     pub(super) fn contains(&self, ip: IpAddr) -> bool {
         let Self::Network(network, prefix) = *self else { return false };
-        let ((network, width), (ip, ip_width)) = (bits(network), bits(ip));
+        let (network, width) = bits(network);
+        let (ip, ip_width) = bits(ip);
         width == ip_width && (network ^ ip).checked_shr(width - prefix).unwrap_or(0) == 0
     }
 }

@@ -53,7 +53,8 @@ impl Outbound {
 
     /// Returns the proxy for a URL, or `None` for a direct connection.
     pub fn proxy_for(&self, url: &Url) -> Option<&Url> {
-        let (proxy, host) = (self.proxy_of(url.scheme())?, url.host_str()?);
+        let proxy = self.proxy_of(url.scheme())?;
+        let host = url.host_str()?;
         let covers = |rule: &str| rule.parse::<HostRule>().is_ok_and(|rule| rule.matches(host));
         let is_exempt =
             |entry: &str| entry == "*" || covers(entry) || covers(&format!("*.{entry}"));
@@ -93,7 +94,8 @@ pub fn parse_proxy(text: &str) -> Option<Url> {
 pub fn read_ca(path: &Path) -> Result<String, String> {
     let pem = std::fs::read_to_string(path)
         .map_err(|e| format!("cannot read {}: {e}", path.display()))?;
-    let (roots, client) = (certificates(&pem), reqwest::Client::builder());
+    let roots = certificates(&pem);
+    let client = reqwest::Client::builder();
     let is_valid = !roots.is_empty()
         && roots
             .into_iter()

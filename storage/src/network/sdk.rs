@@ -73,8 +73,8 @@ impl HttpConnector for Router {
             return self.direct.http_connector(&self.settings, &self.components).call(request);
         };
         let client = &self.proxied[usize::from(url.scheme() == "https")];
-        let (connector, policy) =
-            (client.http_connector(&self.settings, &self.components), self.policy);
+        let connector = client.http_connector(&self.settings, &self.components);
+        let policy = self.policy;
         HttpConnectorFuture::new(async move {
             if let Some(name) = url.domain() {
                 policy.check_proxied(name).await.map_err(|e| ConnectorError::io(e.into()))?;

@@ -126,7 +126,8 @@ impl CheckedStore {
             options.range = Some(GetRange::Bounded(blocks));
         }
         let found = self.inner.get_opts(key, options).await?;
-        let (meta, start) = (found.meta.clone(), found.range.start);
+        let meta = found.meta.clone();
+        let start = found.range.start;
         let bytes = found.bytes().await?;
         let verdict = match self.sums(&meta, sidecar).await? {
             Some(sums) if sums.length() != meta.size => Err(wrong_size(meta.size, sums.length())),

@@ -53,7 +53,8 @@ impl FaultStore {
 
     fn roll(&self) -> Option<bool> {
         let mut rng = self.rng.lock();
-        let (fails, done_first) = (rng.random_bool(self.share), rng.random_bool(0.5));
+        let fails = rng.random_bool(self.share);
+        let done_first = rng.random_bool(0.5);
         let unavailable = self.unavailable.load(Ordering::SeqCst);
         (fails || unavailable).then(|| {
             self.failed.fetch_add(1, Ordering::SeqCst);

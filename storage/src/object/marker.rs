@@ -159,7 +159,8 @@ impl ClusterMarker {
         }
         // Not every store can replace an object conditionally, so a write that may have lowered
         // the marker is repeated with the later claim.
-        let (mut written, mut last) = (0, own);
+        let mut written = 0;
+        let mut last = own;
         while last > written {
             written = last;
             store.put(paths::CLUSTER_MARKER, Self::new(to.cluster_id, written).encode()?).await?;
@@ -175,7 +176,8 @@ impl ClusterMarker {
 
 /// Returns the highest incarnation that a restore has claimed, or 0.
 async fn last_claim(store: &Store) -> Result<u64> {
-    let (mut claims, mut last) = (store.list(paths::RESTORES), 0);
+    let mut claims = store.list(paths::RESTORES);
+    let mut last = 0;
     while let Some(claim) = claims.try_next().await? {
         let number = claim.location.filename().and_then(|name| name.parse::<u32>().ok());
         last = number.map_or(0, u64::from).max(last);

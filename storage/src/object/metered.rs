@@ -98,7 +98,8 @@ impl ObjectStore for MeteredStore {
         payload: PutPayload,
         opts: PutOptions,
     ) -> Result<PutResult> {
-        let (start, n) = (Instant::now(), payload.content_length() as u64);
+        let start = Instant::now();
+        let n = payload.content_length() as u64;
         let r = self.inner.put_opts(location, payload, opts).await;
         record("put", start, &r, |_| n);
         r
@@ -180,7 +181,8 @@ struct MeteredUpload {
 #[async_trait]
 impl MultipartUpload for MeteredUpload {
     fn put_part(&mut self, data: PutPayload) -> UploadPart {
-        let (start, n) = (Instant::now(), data.content_length() as u64);
+        let start = Instant::now();
+        let n = data.content_length() as u64;
         let part = self.inner.put_part(data);
         Box::pin(async move {
             let r = part.await;

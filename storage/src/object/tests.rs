@@ -85,7 +85,8 @@ async fn parts_show_only_when_complete_and_leave_nothing_behind() {
     let store = Store::local(dir.path()).unwrap();
     let mut up = store.put_multipart("big").await.unwrap();
     // Parts can complete out of order.
-    let (a, b) = (up.put_part(vec![1u8; 100].into()), up.put_part(vec![2u8; 50].into()));
+    let a = up.put_part(vec![1u8; 100].into());
+    let b = up.put_part(vec![2u8; 50].into());
     b.await.unwrap();
     a.await.unwrap();
     assert!(store.get("big").await.is_err());

@@ -105,7 +105,8 @@ impl Validator<'_> {
     }
 
     fn sql_type(&mut self, name: &str, kind: FieldType) -> Option<SqlType> {
-        let (is_list, kind) = (kind.is_list(), kind.element());
+        let is_list = kind.is_list();
+        let kind = kind.element();
         let found = SqlType::parse(name).filter(|found| match found {
             SqlType::SmallInt | SqlType::Integer => kind == FieldType::Int,
             SqlType::Numeric => matches!(kind, FieldType::Decimal { .. }),
@@ -214,7 +215,8 @@ impl Validator<'_> {
     }
 
     fn format(&mut self, f: &RawField, kind: FieldType) -> Option<Format> {
-        let (format, zone) = (f.format.as_deref(), f.zone.as_deref());
+        let format = f.format.as_deref();
+        let zone = f.zone.as_deref();
         format.or(zone)?;
         let near = if format.is_some() { "format:" } else { "zone:" };
         Format::new(format, zone, kind)

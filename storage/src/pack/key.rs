@@ -25,7 +25,8 @@ impl KeyDetails {
                 }
             };
             let raw = fields.iter().find(|raw| raw.name == column.display_name())?;
-            let (format, zone) = (raw.format.clone(), raw.zone.clone());
+            let format = raw.format.clone();
+            let zone = raw.zone.clone();
             Some(KeyType { path: path.primary_text(), kind, format, zone })
         };
         Self { types: entity.key_paths().filter_map(key_type).collect(), repair: None }

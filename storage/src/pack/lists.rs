@@ -70,7 +70,8 @@ impl Entity {
     /// has the fields of the record, [`PARENT_KEY`], and the element and position of each level.
     pub fn of_elements(&self) -> Option<Self> {
         let each = &self.list.as_ref()?.each;
-        let (mut own, levels) = (self.clone(), each.levels());
+        let mut own = self.clone();
+        let levels = each.levels();
         for field in &mut own.fields {
             field.source = match field.source.clone() {
                 FieldSource::Path(path, how) => FieldSource::Path(path.within(each), how),

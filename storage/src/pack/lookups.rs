@@ -145,7 +145,8 @@ impl Validator<'_> {
                     } else if step.table != entity.table
                         && depends_on(entities, &step.table, &entity.table, &mut Vec::new())
                     {
-                        let (own, other) = (&entity.table, &step.table);
+                        let own = &entity.table;
+                        let other = &step.table;
                         let why = format!(
                             "circular lookup: {other:?} also depends on {own:?}; remove one of \
                              the lookups"

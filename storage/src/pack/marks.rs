@@ -57,7 +57,8 @@ pub fn is_raw(field: &FieldDef) -> bool {
 
 /// Returns whether a column is marked, or copies a marked value.
 fn holds_pii<'a>(pack: &'a Pack, table: &'a str, column: &'a str) -> bool {
-    let (mut open, mut seen) = (vec![(table, column)], Vec::new());
+    let mut open = vec![(table, column)];
+    let mut seen = Vec::new();
     while let Some((table, column)) = open.pop() {
         let Some(entity) = pack.entities().iter().find(|e| e.table() == table) else { continue };
         let Some(field) = entity.fields().iter().find(|f| f.name == column) else { continue };

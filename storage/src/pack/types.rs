@@ -139,7 +139,8 @@ pub fn field_type(text: &str) -> Option<FieldType> {
                 return field_type(element.strip_suffix('>')?)?.list();
             }
             let (p, s) = other.strip_prefix("decimal(")?.strip_suffix(')')?.split_once(',')?;
-            let (precision, scale) = (p.trim().parse().ok()?, s.trim().parse().ok()?);
+            let precision = p.trim().parse().ok()?;
+            let scale = s.trim().parse().ok()?;
             if !(1..=38).contains(&precision) || scale < 0 || scale as u8 > precision {
                 return None;
             }

@@ -122,7 +122,8 @@ fn repeats_first(column: &ArrayRef) -> bool {
         return true;
     }
     // One comparison of the buffer is much faster than one for each row.
-    let (offsets, length) = (texts.value_offsets(), texts.value_length(0));
+    let offsets = texts.value_offsets();
+    let length = texts.value_length(0);
     let bytes = &texts.value_data()[offsets[0] as usize..offsets[texts.len()] as usize];
     bytes.starts_with(&bytes[length as usize..])
         && offsets.windows(2).all(|pair| pair[1] - pair[0] == length)
@@ -235,7 +236,8 @@ impl Constants {
             run
         };
         let index = dictionary.binary_search(&value).ok();
-        let (repetition, definition) = (self.column.max_rep_level(), self.column.max_def_level());
+        let repetition = self.column.max_rep_level();
+        let definition = self.column.max_def_level();
         let mut buf: Vec<u8> = Vec::new();
         // A present value is never nested.
         let level = if let Value::Absent(level) = value { *level } else { 1 };

@@ -90,7 +90,8 @@ impl Input {
         known: Option<ParquetMetaData>,
         index: PageIndexPolicy,
     ) -> Result<Arc<ParquetMetaData>> {
-        let (mut input, invalid) = (self.clone(), |e: ParquetError| self.damaged(e));
+        let mut input = self.clone();
+        let invalid = |e: ParquetError| self.damaged(e);
         let footer = match known {
             Some(footer) => footer,
             None => ParquetMetaDataReader::new().parse_and_finish(&self.tail).map_err(invalid)?,
@@ -111,7 +112,8 @@ impl Input {
         if ranges.iter().any(|range| range.start > range.end || range.end > self.size) {
             return Err(corrupt("an offset is out of range".into()));
         }
-        let (spans, tail_at) = (self.spans(ranges), self.size - self.tail.len() as u64);
+        let spans = self.spans(ranges);
+        let tail_at = self.size - self.tail.len() as u64;
         let (absent, held) = spans.split_at(spans.partition_point(|span| span.start < tail_at));
         let mut parts = match absent.is_empty() {
             true => Vec::new(),

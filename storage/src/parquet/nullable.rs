@@ -22,7 +22,8 @@ impl Chunk {
     /// Returns `None` if the chunk's layout is not supported, so that it must be decoded.
     pub fn to_nullable(&self, field: &Field) -> Option<Self> {
         let schema = ArrowSchemaConverter::new().convert(&Schema::new(vec![field.clone()])).ok()?;
-        let (old, column) = (&self.close.metadata, schema.columns().first()?.clone());
+        let old = &self.close.metadata;
+        let column = schema.columns().first()?.clone();
         if (old.column_descr().max_def_level(), column.max_def_level()) != (0, 1) {
             return None;
         }
@@ -67,9 +68,12 @@ impl Chunk {
 /// Returns the values of a data page of version 1, and the number of their encoding.
 fn parse(page: &bytes::Bytes) -> Option<(Page, usize)> {
     let mut rest: &[u8] = page;
-    let (kind, plain, packed) = (number(&mut rest)?, number(&mut rest)?, number(&mut rest)?);
+    let kind = number(&mut rest)?;
+    let plain = number(&mut rest)?;
+    let packed = number(&mut rest)?;
     rest = rest.strip_prefix(&[DATA_PAGE_HEADER])?;
-    let (rows, encoding) = (number(&mut rest)? as u32, number(&mut rest)?);
+    let rows = number(&mut rest)? as u32;
+    let encoding = number(&mut rest)?;
     let bytes = page.slice(page.len().checked_sub(packed)?..);
     (kind == 0).then_some((Page { rows, plain, bytes }, encoding))
 }

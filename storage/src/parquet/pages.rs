@@ -74,7 +74,8 @@ impl Pages {
         let failed = |e| StorageError::io("compressing a page", e);
         let mut me = Self { pages: Vec::new(), rows: values.len() as u32 };
         let mut compressor = zstd::bulk::Compressor::new(LEVEL).map_err(failed)?;
-        let (mut plain, mut packed) = (Vec::with_capacity(PAGE_BYTES + PAGE_BYTES / 4), Vec::new());
+        let mut plain = Vec::with_capacity(PAGE_BYTES + PAGE_BYTES / 4);
+        let mut packed = Vec::new();
         let mut rows = 0;
         for at in 0..values.len() {
             let value = values.value(at);
@@ -117,7 +118,8 @@ impl Pages {
         for page in &self.pages {
             let plain = zstd::bulk::decompress(&page.bytes, page.plain)
                 .map_err(|e| StorageError::io("decompressing a page", e))?;
-            let (mut rest, mut at) = (plain.as_slice(), 0);
+            let mut rest = plain.as_slice();
+            let mut at = 0;
             let first = found.len();
             while rest.len() >= LENGTH {
                 let length = rest.get_u32_le();
@@ -264,10 +266,8 @@ mod tests {
         let mut out = Vec::new();
         for batch in builder.build().unwrap() {
             let batch = batch.unwrap();
-            let (n, long) = (
-                batch.column(0).as_primitive::<arrow_array::types::Int64Type>(),
-                batch.column(1).as_string::<i32>(),
-            );
+            let n = batch.column(0).as_primitive::<arrow_array::types::Int64Type>();
+            let long = batch.column(1).as_string::<i32>();
             out.extend(n.values().iter().copied().zip(long.iter().map(|t| t.unwrap().to_owned())));
         }
         out

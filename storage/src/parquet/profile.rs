@@ -329,7 +329,8 @@ mod tests {
         let named = |columns: &[(&str, usize)]| {
             columns.iter().map(|(name, limit)| ((*name).to_owned(), *limit)).collect::<Vec<_>>()
         };
-        let (usual, tried) = (1 << 20, DICTIONARIES / 2);
+        let usual = 1 << 20;
+        let tried = DICTIONARIES / 2;
         let narrow = rows(2);
         assert_eq!(dictionaries(false, &narrow), named(&[("stage", usual)]));
         // Titles may repeat in a larger file, unlike long strings and system IDs.

@@ -162,7 +162,8 @@ impl FileReader {
         offsets: Range<u64>,
         columns: Option<&[&str]>,
     ) -> Result<BoxStream<'static, Result<RecordBatch>>> {
-        let (first, end) = (to_i64(offsets.start), to_i64(offsets.end));
+        let first = to_i64(offsets.start);
+        let end = to_i64(offsets.end);
         self.matching(columns, |lo, hi| lo < end && hi >= first, |o| (first..end).contains(&o))
             .await
     }
@@ -254,7 +255,8 @@ impl FileReader {
         let candidates = self.candidate_rows(column, page_may);
         let mut tested = self.select(Some(&[column]), Some(selection(&candidates)))?;
         // The positions of the matches among the candidates.
-        let (mut hits, mut seen) = (Vec::<Range<usize>>::new(), 0);
+        let mut hits = Vec::<Range<usize>>::new();
+        let mut seen = 0;
         while let Some(batch) = tested.try_next().await? {
             let found = batch.columns().first().and_then(test).ok_or_else(|| {
                 StorageError::corrupt(&self.path, format!("it has no valid column {column}"))

@@ -43,7 +43,8 @@ impl Cache {
             return column.slice(0, rows);
         }
         let column = StringArray::new_repeated(text, rows + rows / 16);
-        let (mut columns, mut bytes) = (self.0.lock(), 0);
+        let mut columns = self.0.lock();
+        let mut bytes = 0;
         columns.push_front(column.clone());
         columns.retain(|own| {
             bytes += own.get_buffer_memory_size();

@@ -119,7 +119,8 @@ impl Collector {
     {
         let numbers = values.as_primitive::<T>();
         if let Some((low, high)) = min(numbers).zip(max(numbers)) {
-            let (low, high): (i128, i128) = (low.into(), high.into());
+            let low: i128 = low.into();
+            let high: i128 = high.into();
             self.bounds = Some(self.bounds.map_or((low, high), |(l, h)| (l.min(low), h.max(high))));
         }
         self.add_sample(values, rows, |row| numbers.values()[row].to_byte_slice());
@@ -155,7 +156,8 @@ impl Collector {
 /// Rounds bounds outward by under 0.1% of their range, so that the catalog and its backups do not
 /// record one person's identifier. Bounds of a range under 4,096 stay exact.
 fn rounded((low, high): (i128, i128)) -> Option<(i64, i64)> {
-    let (low, high) = (i64::try_from(low).ok()?, i64::try_from(high).ok()?);
+    let low = i64::try_from(low).ok()?;
+    let high = i64::try_from(high).ok()?;
     let mask = (high.abs_diff(low) / 2_048).next_power_of_two() as i64 - 1;
     Some((low & !mask, high | mask))
 }
@@ -164,7 +166,8 @@ fn rounded((low, high): (i128, i128)) -> Option<(i64, i64)> {
 fn distinct(mut sample: Vec<u32>, values: u64) -> u64 {
     sample.sort_unstable();
     let runs = || sample.chunk_by(|a, b| a == b);
-    let (size, seen) = (sample.len() as f64, runs().count() as f64);
+    let size = sample.len() as f64;
+    let seen = runs().count() as f64;
     let once = runs().filter(|run| run.len() == 1).count() as f64;
     ((size * seen / (size - once + once * size / values as f64)).round() as u64).max(1)
 }

@@ -148,7 +148,8 @@ async fn large_files_are_uploaded_in_parts_with_bounded_memory() {
     let mut block = vec![0u8; 8 << 20];
     rand::Rng::fill_bytes(&mut rng, &mut block);
     let rows: Vec<&[u8]> = block.chunks(128 << 10).collect();
-    let (mut peak, mut written) = (0, 0u64);
+    let mut peak = 0;
+    let mut written = 0u64;
     for i in 0..24i64 {
         let b = RecordBatch::try_new(
             schema.clone(),
@@ -259,7 +260,8 @@ fn output_is_drained_in_equal_parts() {
     let offsets: Vec<i64> = (0..3_000).collect();
     let properties = Profile::Bronze.properties(&batch(&offsets)).unwrap();
     let mut groups = groups::Groups::start(&file, properties).unwrap();
-    let (mut out, size) = (Vec::new(), 1_000);
+    let mut out = Vec::new();
+    let size = 1_000;
     for offsets in offsets.chunks(1_000) {
         groups.write(&batch(offsets), &[]).unwrap();
         groups.end().unwrap();

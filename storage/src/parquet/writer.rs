@@ -115,7 +115,8 @@ impl FileWriter {
         if self.schema.fields().iter().any(|field| is_member(field)) {
             packed.clear();
         }
-        let (schema, profile) = (self.schema.clone(), self.profile.clone());
+        let schema = self.schema.clone();
+        let profile = self.profile.clone();
         self.encode(move |encoder| {
             let batch = match profile {
                 Profile::Bronze => records::conform(batch, &schema)?,
@@ -148,7 +149,8 @@ impl FileWriter {
         };
         self.widen_time_range(time)?;
         self.rows += rows;
-        let (schema, profile) = (self.schema.clone(), self.profile.clone());
+        let schema = self.schema.clone();
+        let profile = self.profile.clone();
         self.encode(move |encoder| {
             let mut groups = match encoder {
                 Some(groups) => groups,
@@ -243,7 +245,8 @@ impl FileWriter {
             }
             Encoder::Busy => return Err(cancelled_error()),
         };
-        let (label, hidden) = (footer.encode(), std::mem::take(&mut self.hidden));
+        let label = footer.encode();
+        let hidden = std::mem::take(&mut self.hidden);
         let (rest, hidden) = blocking(move || {
             let mut place = None;
             if !hidden.is_empty() {

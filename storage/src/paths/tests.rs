@@ -16,7 +16,8 @@ fn file(n: u128) -> FileId {
 #[test]
 fn spelling_is_frozen() {
     let micros = 1_793_491_199_000_000; // 2026-10-31T23:59:59Z
-    let (t, f) = (tenant(1), file(2));
+    let t = tenant(1);
+    let f = file(2);
     let month = Month::of_micros(micros);
     let silver =
         |part| Key::Silver { tenant: t, entity: "opportunity".into(), part, file: f }.to_string();
@@ -37,7 +38,8 @@ fn spelling_is_frozen() {
         Key::Backup { backup: f, part: Some(7) }.to_string(),
         Key::Backup { backup: f, part: None }.to_string(),
     ];
-    let (t, f) = ("00000000-0000-0000-0000-000000000001", "00000000-0000-0000-0000-000000000002");
+    let t = "00000000-0000-0000-0000-000000000001";
+    let f = "00000000-0000-0000-0000-000000000002";
     assert_eq!(
         got,
         [
@@ -83,7 +85,9 @@ fn any_key() -> impl Strategy<Value = Key> {
     let table = "[a-z][a-z0-9]{0,8}(_[a-z0-9]{1,8}){0,2}";
     (0..8u8, ids, table, "[a-z0-9_]{1,9}\\.[a-z0-9_.-]{1,20}", any::<i64>(), any::<Option<u32>>())
         .prop_map(|(kind, (t, f), table, source, micros, part)| {
-            let (t, f, m) = (tenant(t), file(f), Month::of_micros(micros));
+            let t = tenant(t);
+            let f = file(f);
+            let m = Month::of_micros(micros);
             let silver = |part| Key::Silver { tenant: t, entity: table.clone(), part, file: f };
             match kind {
                 0 => Key::Bronze { tenant: t, source, day: Day::of_micros(micros), file: f },

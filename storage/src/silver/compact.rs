@@ -102,9 +102,11 @@ pub fn plan(state: &BucketState) -> Option<CompactionPlan> {
 fn combine(mut files: Vec<Small>) -> Option<CompactionPlan> {
     files.sort_unstable();
     let sizes: Vec<u64> = files.iter().map(|file| file.bytes).collect();
-    let (mut bytes, mut rows) = (0, 0);
+    let mut bytes = 0;
+    let mut rows = 0;
     let within = files.iter().take(smallest(&sizes).min(MAX_INPUTS)).take_while(|file| {
-        (bytes, rows) = (bytes + file.bytes, rows + file.rows);
+        bytes = bytes + file.bytes;
+        rows = rows + file.rows;
         bytes <= MAX_BYTES && rows <= MAX_ROWS
     });
     let inputs: Vec<FileId> = within.map(|file| file.id).collect();
@@ -128,7 +130,8 @@ pub async fn execute(
         names: Names::default(),
         has_ranges: state.index.iter().any(IndexRun::is_range),
     };
-    let (mut delta, mut read) = (SilverDelta::default(), Vec::new());
+    let mut delta = SilverDelta::default();
+    let mut read = Vec::new();
     for id in &plan.inputs {
         let file = state.files.iter().find(|f| f.id == *id);
         let file = file.ok_or_else(|| {
@@ -143,7 +146,8 @@ pub async fn execute(
         let rows: RoaringTreemap = except(0..file.rows, deleted.clone()).take(room).collect();
         if rows.len() + deleted.len() < file.rows {
             let path = context.key(SilverPart::DeletionVector, FileId::generate()).to_string();
-            let (store, hidden) = (&context.store, &deleted | &rows);
+            let store = &context.store;
+            let hidden = &deleted | &rows;
             let vector = deletion_vector::write(store, path, *id, &file.path, version + 1, &hidden);
             delta.deletion_vectors.push(vector.await?);
         } else {
@@ -179,7 +183,9 @@ struct Step<'a> {
 impl Step<'_> {
     /// Copies rows in the table's current schema.
     async fn copy(&mut self, file: &DataFile, rows: &RoaringTreemap) -> Result<()> {
-        let (c, mut places, mut scratch) = (self.context, rows.iter(), Vec::new());
+        let c = self.context;
+        let mut places = rows.iter();
+        let mut scratch = Vec::new();
         let mut batches = current_rows_at(&c.store, file, rows, None, &c.schema).await?;
         while let Some(stored) = batches.try_next().await? {
             let mut batch = super::rebuild::conformance::conform(&stored, &c.schema)?;

@@ -162,7 +162,8 @@ pub async fn combine(
     division: Division,
     outputs: Vec<KeyBucketOutput>,
 ) -> Result<SilverDelta> {
-    let (mut whole, mut dead) = (SilverDelta::default(), DeadRows::new());
+    let mut whole = SilverDelta::default();
+    let mut dead = DeadRows::new();
     let mut outcomes: BTreeMap<_, _> =
         commits.iter().map(|commit| (*commit, OutcomeCounts::default())).collect();
     for (number, KeyBucketOutput { mut delta, replaced }) in (0..).zip(outputs) {

@@ -154,10 +154,13 @@ pub(crate) async fn select(
             }
             (None, None) => (ProjectionMask::all(), None),
         };
-    let (groups, mut end) = (metadata.metadata().num_row_groups(), 0_u64);
-    let (mut rows, input) = (rows.peekable(), reader.clone());
+    let groups = metadata.metadata().num_row_groups();
+    let mut end = 0_u64;
+    let mut rows = rows.peekable();
+    let input = reader.clone();
     let open = move |group: usize| {
-        let (start, count) = (end, metadata.metadata().row_group(group).num_rows() as u64);
+        let start = end;
+        let count = metadata.metadata().row_group(group).num_rows() as u64;
         end += count;
         let wanted = std::iter::from_fn(|| rows.next_if(|row| *row < end));
         let ranges = wanted.map(|row| (row - start) as usize).map(|row| row..row + 1);

@@ -191,11 +191,13 @@ fn apply(rows: &mut BTreeMap<String, Known>, offset: u64, op: &Op, counts: &mut 
         (true, _) if op.version < old.version => counts.stale += 1,
         (true, false) => {
             counts.updated += 1;
-            (old.version, old.content) = (op.version, op.content);
+            old.version = op.version;
+            old.content = op.content;
         }
         (true, true) => {
             counts.deleted += 1;
-            (old.version, old.live) = (op.version, false);
+            old.version = op.version;
+            old.live = false;
         }
         (false, true) => {
             counts.unchanged += 1;
@@ -204,7 +206,9 @@ fn apply(rows: &mut BTreeMap<String, Known>, offset: u64, op: &Op, counts: &mut 
         (false, false) if op.version <= old.version => counts.stale += 1,
         (false, false) => {
             counts.inserted += 1;
-            (old.version, old.content, old.live) = (op.version, op.content, true);
+            old.version = op.version;
+            old.content = op.content;
+            old.live = true;
             old.partition.get_or_insert(partition);
         }
     }
@@ -241,7 +245,8 @@ pub(super) async fn live(c: &SilverContext, state: &BucketState) -> BTreeMap<Str
 
 fn rows_of(b: &RecordBatch) -> Vec<(String, Row)> {
     let text = |n: &str| b.column_by_name(n).unwrap().as_string::<i32>().clone();
-    let (keys, values) = (text("_source_key"), text("value"));
+    let keys = text("_source_key");
+    let values = text("value");
     let versions = b.column_by_name("_version").unwrap().as_primitive::<Int64Type>().clone();
     let partitions = b
         .column_by_name("_partition_at")
@@ -308,11 +313,14 @@ async fn run(sessions: Vec<Vec<Vec<Op>>>, compact_after: usize) {
 }
 
 async fn check_against_oracle(c: SilverContext, sessions: Vec<Vec<Vec<Op>>>, compact_after: usize) {
-    let (mut delivered, mut recorded) = (BTreeSet::new(), BTreeSet::new());
+    let mut delivered = BTreeSet::new();
+    let mut recorded = BTreeSet::new();
     let mut state = BucketState { buckets: 1, ..BucketState::default() };
-    let (mut oracle, mut total, mut changed) =
-        (BTreeMap::new(), OutcomeCounts::default(), BTreeMap::new());
-    let (mut offset, mut seq) = (0u64, 0u64);
+    let mut oracle = BTreeMap::new();
+    let mut total = OutcomeCounts::default();
+    let mut changed = BTreeMap::new();
+    let mut offset = 0u64;
+    let mut seq = 0u64;
     for (n, session) in sessions.into_iter().enumerate() {
         let mut merge = MergeSession::open(c.clone(), state.clone()).await.unwrap();
         for ops in session {
@@ -376,10 +384,8 @@ async fn before_image_precedes_after_image() {
         op(2, 0, 0, false),
     ];
     // Most rows of both the new and the old file are replaced.
-    let (second, third) = (
-        vec![op(5, 0, 0, false), op(2, 0, 0, false), op(2, 1, 0, false)],
-        vec![op(5, 0, 0, true), op(2, 1, 1, false)],
-    );
+    let second = vec![op(5, 0, 0, false), op(2, 0, 0, false), op(2, 1, 0, false)];
+    let third = vec![op(5, 0, 0, true), op(2, 1, 1, false)];
     run(vec![vec![first], vec![second, third]], 0).await;
 }
 
@@ -387,7 +393,8 @@ async fn before_image_precedes_after_image() {
 async fn small_changes_across_partitions_share_one_row_group() {
     let ops: Vec<Op> =
         (0..21).map(|key| Op { key, version: 1, content: 1, delete: false }).collect();
-    let (c, state) = (context(), BucketState { buckets: 1, ..BucketState::default() });
+    let c = context();
+    let state = BucketState { buckets: 1, ..BucketState::default() };
     let mut merge = MergeSession::open(c.clone(), state).await.unwrap();
     merge.apply(CommitSeq(1), batch(&c, 0, &ops)).await.unwrap();
     let delta = merge.finish().await.unwrap();

@@ -224,9 +224,11 @@ mod tests {
     #[test]
     fn a_dropped_column_gives_no_values_to_a_successor() {
         let of = |id: i32| Schema::new(vec![column(id, "a", DataType::Utf8, true)]);
-        let (stored, mut dropped) = (of(1_000), Schema::empty());
+        let stored = of(1_000);
+        let mut dropped = Schema::empty();
         note_former_names(&stored, &mut dropped).unwrap();
-        let (mut namesake, mut restored) = (of(1_001), of(1_000));
+        let mut namesake = of(1_001);
+        let mut restored = of(1_000);
         note_former_names(&dropped, &mut namesake).unwrap();
         note_former_names(&dropped, &mut restored).unwrap();
         let source = |table: &Schema| source_of(&stored, table, table.field(0));

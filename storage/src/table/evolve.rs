@@ -67,7 +67,8 @@ pub fn evolve(old: &Schema, last_id: i32, wanted: &Schema, empty: bool) -> Evolu
                 id_of(existing).unwrap_or_default()
             }
             (Some(existing), _) if !empty => {
-                let (is, wanted) = (existing.data_type().clone(), field.data_type().clone());
+                let is = existing.data_type().clone();
+                let wanted = field.data_type().clone();
                 let list =
                     if widened_at_15(&is, &wanted) { &mut out.widened } else { &mut out.refused };
                 list.push(Refused { column: name.clone(), is, wanted });

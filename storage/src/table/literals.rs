@@ -30,7 +30,8 @@ pub fn array(text: &str) -> Option<Vec<Option<Cow<'_, str>>>> {
             rest = rest.strip_prefix(',')?.trim_ascii_start();
         }
         if let Some(quoted) = rest.strip_prefix('"') {
-            let (mut chars, mut element) = (quoted.chars(), String::new());
+            let mut chars = quoted.chars();
+            let mut element = String::new();
             loop {
                 match chars.next()? {
                     '"' => break,
@@ -82,7 +83,8 @@ pub fn with_elements(
     item: &FieldRef,
     converted: ArrayRef,
 ) -> Result<ArrayRef, ArrowError> {
-    let (before, offsets) = (lists.values(), lists.offsets());
+    let before = lists.values();
+    let offsets = lists.offsets();
     let is_whole = |row: usize| {
         let mut places = offsets[row] as usize..offsets[row + 1] as usize;
         lists.is_valid(row) && places.all(|at| converted.is_valid(at) || before.is_null(at))

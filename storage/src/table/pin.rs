@@ -31,7 +31,8 @@ pub struct IndexPins(Mutex<Vec<Weak<IndexVersion>>>);
 impl IndexPins {
     /// Pins a version. Hold the catalog view of that version during the call.
     pub fn pin(&self, table: TableId, version: u64) -> IndexPin {
-        let (held, mut all) = (Arc::new((table, version)), self.0.lock());
+        let held = Arc::new((table, version));
+        let mut all = self.0.lock();
         if all.len() == all.capacity() {
             all.retain(|pin| pin.strong_count() > 0);
         }

@@ -203,7 +203,8 @@ impl RecordSet {
     /// Returns the records that `other` lacks.
     #[must_use]
     pub fn without(&self, other: &Self) -> Self {
-        let (mut rest, none) = (Self::default(), OffsetSet::default());
+        let mut rest = Self::default();
+        let none = OffsetSet::default();
         for (shard, offsets) in &self.0 {
             rest.insert(*shard, &offsets.without(other.0.get(shard).unwrap_or(&none)));
         }

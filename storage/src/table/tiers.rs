@@ -21,11 +21,13 @@ fn is_fair(largest: u64, total: u64) -> bool {
 /// Returns ranges of adjacent files to combine, preserving their order.
 pub fn stretches(sizes: &[u64]) -> Vec<Range<usize>> {
     let mut out = Vec::new();
-    let (mut first, mut total) = (0, 0);
+    let mut first = 0;
+    let mut total = 0;
     for (i, size) in sizes.iter().enumerate() {
         if *size >= LARGE {
             select_balanced(sizes, first..i, &mut out);
-            (first, total) = (i + 1, 0);
+            first = i + 1;
+            total = 0;
             continue;
         }
         total += size;
@@ -35,10 +37,12 @@ pub fn stretches(sizes: &[u64]) -> Vec<Range<usize>> {
             if n >= MIN_FULL_GROUP {
                 out.push(first..i + 1);
             }
-            (first, total) = (i + 1, 0);
+            first = i + 1;
+            total = 0;
         } else if n == MAX_INPUTS {
             select_balanced(sizes, first..i + 1, &mut out);
-            (first, total) = (i + 1, 0);
+            first = i + 1;
+            total = 0;
         }
     }
     select_balanced(sizes, first..sizes.len(), &mut out);
@@ -73,7 +77,8 @@ pub fn smallest(ascending: &[u64]) -> usize {
     if ascending.len() <= MANY {
         return 0;
     }
-    let (mut total, mut fair) = (0, 0);
+    let mut total = 0;
+    let mut fair = 0;
     for (i, size) in ascending.iter().enumerate() {
         total += size;
         if i > 0 && is_fair(*size, total) {
@@ -151,7 +156,8 @@ mod tests {
             sizes in prop::collection::vec(prop_oneof![8 => KB..20 * KB, 1 => KB..2_000 * KB], 1..2_000),
             every in 1usize..40,
         ) {
-            let (mut ordered, mut sorted) = (Grown::default(), Grown::default());
+            let mut ordered = Grown::default();
+            let mut sorted = Grown::default();
             for (i, size) in sizes.iter().enumerate() {
                 ordered.come(*size);
                 sorted.come(*size);
@@ -173,7 +179,8 @@ mod tests {
 
     #[test]
     fn a_stream_of_a_day_leaves_few_small_files_and_is_written_ten_times() {
-        let (mut ordered, mut sorted) = (Grown::default(), Grown::default());
+        let mut ordered = Grown::default();
+        let mut sorted = Grown::default();
         for i in 0..43_200u64 {
             let size = (6 + i * 7_919 % 9) * KB;
             ordered.come(size);

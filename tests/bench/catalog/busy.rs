@@ -42,11 +42,14 @@ struct BusyTable {
 
 impl BusyTable {
     async fn create(stream: &Stream, number: usize) -> Fallible<Self> {
-        let (tenant, name, run) = (stream.tenant, format!("orders_{number}"), RunId::generate());
+        let tenant = stream.tenant;
+        let name = format!("orders_{number}");
+        let run = RunId::generate();
         let changes = format!("{name}_changes");
         let mut silver = table(Layer::Silver, &name, Some(&changes))?;
         silver.streams = vec![name.clone()];
-        let (id, tables) = (silver.id, vec![silver, table(Layer::Silver, &changes, None)?]);
+        let id = silver.id;
+        let tables = vec![silver, table(Layer::Silver, &changes, None)?];
         stream.propose(Command::PinPack { tenant, hash: pack_hash(), tables }).await?;
         let start = Command::StartRun {
             node: None,
@@ -68,7 +71,9 @@ impl BusyTable {
     }
 
     async fn commit(&mut self, stream: &Stream, offset: u64, now: i64) -> Fallible<()> {
-        let (table, bucket, epoch) = (self.id, 0, ShardEpoch(0));
+        let table = self.id;
+        let bucket = 0;
+        let epoch = ShardEpoch(0);
         let bronze = CommitBronze {
             shard: self.shard,
             epoch,
@@ -150,16 +155,22 @@ fn print_spaces(store: &CatalogStore) -> Fallible<()> {
 pub async fn run(tables: usize, minutes: u64, every: u64) -> Fallible<()> {
     let seconds = minutes * 60;
     let simulation = Simulation::begin(seconds as i64 * SECOND_US)?;
-    let (catalog, store) = (&simulation.catalog, simulation.catalog.store());
-    let (stream, mut all) = (Stream::create(catalog.clone()).await?, Vec::new());
+    let catalog = &simulation.catalog;
+    let store = simulation.catalog.store();
+    let stream = Stream::create(catalog.clone()).await?;
+    let mut all = Vec::new();
     for number in 0..tables {
         all.push(BusyTable::create(&stream, number).await?);
     }
-    let (mut archiver, mut backups) = (Archiver::new(KEEP_RECORDS), VecDeque::new());
-    let (start, cpu, mut samples) = (store.clock()?, cpu_seconds()?, Vec::new());
+    let mut archiver = Archiver::new(KEEP_RECORDS);
+    let mut backups = VecDeque::new();
+    let start = store.clock()?;
+    let cpu = cpu_seconds()?;
+    let mut samples = Vec::new();
     println!("minutes\t{}\t{}\tcommands", MEASURES[0].0, MEASURES[1].0);
     for second in 0..seconds {
-        let (now, done) = (start.0 + second as i64 * SECOND_US, second + 1);
+        let now = start.0 + second as i64 * SECOND_US;
+        let done = second + 1;
         simulation.log.now.store(now, Ordering::Relaxed);
         let due = all.iter_mut().filter(|_| second.is_multiple_of(every));
         try_join_all(due.map(|table| table.commit(&stream, second / every, now))).await?;

@@ -86,7 +86,8 @@ struct Simulation {
 impl Simulation {
     /// Begins early enough to end before today, so that no new file looks like an orphan.
     fn begin(duration_us: i64) -> Fallible<Self> {
-        let (dir, lake) = (tempfile::tempdir()?, tempfile::tempdir()?);
+        let dir = tempfile::tempdir()?;
+        let lake = tempfile::tempdir()?;
         let store = Arc::new(CatalogStore::open(&dir.path().join("state"), CACHE_BYTES)?.0);
         store.attach_lake(Store::local(lake.path())?);
         let now = AtomicI64::new(lakewright_storage::clock::now_us() - DAY_US - duration_us);
@@ -145,7 +146,8 @@ async fn grow(runs: u64, interval: i64, keep: usize) -> Fallible<()> {
     let Simulation { catalog, log, dir, lake } = Simulation::begin(runs as i64 * interval)?;
     let store = Arc::clone(catalog.store());
     let mut stream = Stream::create(catalog.clone()).await?;
-    let (mut archiver, mut samples) = (Archiver::new(keep), Vec::new());
+    let mut archiver = Archiver::new(keep);
+    let mut samples = Vec::new();
     let (stop, stopped) = std::sync::mpsc::channel();
     let shared = Arc::clone(&store);
     let reader =
@@ -193,7 +195,8 @@ async fn grow(runs: u64, interval: i64, keep: usize) -> Fallible<()> {
             return Err(format!("record {offset} does not lead to its run").into());
         }
     }
-    let (middle, last) = (samples[(samples.len() - 1) / 2], samples[samples.len() - 1]);
+    let middle = samples[(samples.len() - 1) / 2];
+    let last = samples[samples.len() - 1];
     for (i, (name, factor)) in MEASURES.into_iter().enumerate() {
         if last[i] > factor * middle[i] {
             return Err(format!("{name} grew from {:.2} to {:.2}", middle[i], last[i]).into());
@@ -209,7 +212,8 @@ async fn main() -> Fallible<()> {
     match argument(1, "1000000").as_str() {
         "restart" => restart(&argument(2, "")),
         "busy" => {
-            let (tables, minutes) = (argument(2, "2000").parse()?, argument(3, "2160").parse()?);
+            let tables = argument(2, "2000").parse()?;
+            let minutes = argument(3, "2160").parse()?;
             Box::pin(busy::run(tables, minutes, argument(4, "1").parse()?)).await
         }
         runs => {

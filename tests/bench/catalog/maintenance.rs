@@ -22,7 +22,8 @@ impl Stream {
     pub async fn repack(&self, now: i64) -> Fallible<()> {
         let repacks = repack_due(&self.catalog.view(), &|_| true, now, usize::MAX)?;
         for plan in repacks {
-            let (table, (inputs, output)) = (plan.table, combine(&plan.inputs, now));
+            let table = plan.table;
+            let (inputs, output) = combine(&plan.inputs, now);
             self.propose(Command::ReplaceBronze(ReplaceBronze { table, inputs, output })).await?;
         }
         let tables = self.catalog.view().tables(self.tenant)?;
@@ -36,7 +37,9 @@ impl Stream {
         }
         let folds = fold_due(&self.catalog.view(), &|_| true, usize::MAX)?;
         for plan in folds {
-            let (id, table, bucket) = (FileId::generate(), plan.table, plan.bucket);
+            let id = FileId::generate();
+            let table = plan.table;
+            let bucket = plan.bucket;
             let path = format!("tenant_id={}/{id}.manifest", self.tenant);
             let (manifest, _) = manifests::encode(id, path, table, bucket, &plan.entries)?;
             let files = plan.entries.iter().map(|entry| entry.file.id).collect();

@@ -14,7 +14,8 @@ const PAUSE: Duration = Duration::from_millis(20);
 
 /// Reads until the sender of `stop` is dropped, and returns the number of reads.
 pub fn run(store: &CatalogStore, stop: &Receiver<()>) -> Fallible<u64> {
-    let (expected, mut reads) = (pack_content(), 0);
+    let expected = pack_content();
+    let mut reads = 0;
     while stop.recv_timeout(PAUSE) == Err(RecvTimeoutError::Timeout) {
         let view = store.view();
         let pack = view.get::<Packs>(&pack_hash())?.ok_or("the pack is missing")?;

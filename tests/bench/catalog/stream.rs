@@ -66,7 +66,9 @@ pub fn pack_hash() -> String {
 }
 
 fn init(tenant_id: TenantId) -> Command {
-    let (user_id, status, name) = (UserId::generate(), Status::Active, || "system".to_owned());
+    let user_id = UserId::generate();
+    let status = Status::Active;
+    let name = || "system".to_owned();
     Command::InitCluster {
         id: ClusterId::generate(),
         key_fingerprint: name(),
@@ -117,7 +119,8 @@ fn node() -> NodeRecord {
 
 impl Stream {
     pub async fn create(catalog: Catalog) -> Fallible<Self> {
-        let (tenant, id) = (TenantId::generate(), ConnectorId::generate());
+        let tenant = TenantId::generate();
+        let id = ConnectorId::generate();
         let connector = Connector {
             id,
             tenant_id: tenant,
@@ -157,7 +160,9 @@ impl Stream {
 
     /// Proposes a run of one record, with one Bronze commit and one Silver commit.
     pub async fn run(&mut self, offset: u64, now: i64) -> Fallible<()> {
-        let (run, tenant, table) = (RunId::generate(), self.tenant, self.silver);
+        let run = RunId::generate();
+        let tenant = self.tenant;
+        let table = self.silver;
         self.propose(Command::StartRun {
             node: None,
             run,
@@ -191,7 +196,9 @@ impl Stream {
         }))
         .await?;
         let bucket = self.catalog.view().get::<Buckets>(&(table, 0))?.ok_or("no bucket")?;
-        let (from, to, added) = (bucket.watermark, CommitSeq(offset + 1), file(1, now));
+        let from = bucket.watermark;
+        let to = CommitSeq(offset + 1);
+        let added = file(1, now);
         let removed = Vec::from_iter(self.row.replace(added.id));
         let updated = removed.len() as u64;
         let outcomes =

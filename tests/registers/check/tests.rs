@@ -88,7 +88,8 @@ fn explained(history: &[Operation], value: u64) -> bool {
     let due = history.iter().filter_map(|o| o.ended).min().unwrap_or(u64::MAX);
     history.iter().all(|o| o.ended.is_none())
         || (0..history.len()).any(|i| {
-            let (first, mut rest) = (history[i], history.to_vec());
+            let first = history[i];
+            let mut rest = history.to_vec();
             rest.remove(i);
             let after = match first.action {
                 Action::Write(written) => Some(written),

@@ -72,7 +72,8 @@ impl Signer {
             .build()
             .map_err(|e| failed(&e))?;
         let body = request.body().and_then(reqwest::Body::as_bytes).unwrap_or_default();
-        let (method, url) = (request.method().as_str(), request.url().as_str());
+        let method = request.method().as_str();
+        let url = request.url().as_str();
         let headers = request
             .headers()
             .iter()

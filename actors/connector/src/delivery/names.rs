@@ -30,7 +30,9 @@ pub fn natural_order(name: &str) -> Vec<u8> {
     const END: u8 = 0;
     const NUMBER: u8 = 1;
     const WORD: u8 = 2;
-    let (lower, mut key, mut last_month) = (name.to_lowercase(), Vec::new(), 0);
+    let lower = name.to_lowercase();
+    let mut key = Vec::new();
+    let mut last_month = 0;
     for run in runs(&lower) {
         if run.starts_with(|c: char| c.is_ascii_digit()) {
             let digits = run.trim_start_matches('0');

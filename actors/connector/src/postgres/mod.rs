@@ -125,7 +125,8 @@ impl Login {
                 "specify a user and exactly one host; sockets and hostaddr are not supported";
             return Err(SourceError::fatal(message.to_owned()));
         };
-        let (port, mut config) = (config.get_ports().first().copied(), config.clone());
+        let port = config.get_ports().first().copied();
+        let mut config = config.clone();
         let port = port.unwrap_or(5432);
         if let Some(identity) = iam {
             let token = identity.signer().await?.database_token(host, port, user);

@@ -110,7 +110,8 @@ impl Replication {
             vec![("user", user.as_str()), ("client_encoding", "UTF8"), ("replication", "database")];
         parameters.extend(config.get_dbname().map(|name| ("database", name)));
         parameters.extend(config.get_options().map(|options| ("options", options)));
-        let (mut reply, mut scram) = (BytesMut::new(), None);
+        let mut reply = BytesMut::new();
+        let mut scram = None;
         frontend::startup_message(parameters, &mut reply)?;
         let password = || config.get_password().ok_or_else(|| unsupported("no password is set"));
         loop {
@@ -212,7 +213,8 @@ impl Replication {
     /// Lets the server discard the WAL before `confirmed`, unless that is 0, and asks for a keepalive.
     #[boxed]
     pub async fn report(&mut self, confirmed: u64) -> io::Result<()> {
-        let (mut status, mut message) = (BytesMut::from(&b"r"[..]), BytesMut::new());
+        let mut status = BytesMut::from(&b"r"[..]);
+        let mut message = BytesMut::new();
         // The written, flushed and applied LSNs, and a time that the server only displays.
         for field in [confirmed, confirmed, confirmed, 0] {
             status.put_u64(field);

@@ -155,14 +155,15 @@ mod tests {
 
     #[test]
     fn only_a_fault_or_lack_of_memory_implicates_the_open_inputs() {
-        let (dir, tenant) = (tempfile::tempdir().unwrap(), TenantId::generate());
+        let dir = tempfile::tempdir().unwrap();
+        let tenant = TenantId::generate();
         let kills = oom_kills();
         let header = Header { process: Uuid::new_v4(), oom_kills: kills };
         let trail = Box::leak(Box::new(Trail::create(dir.path(), &header).unwrap()));
         let longest =
             SourceInput::Records { shard: ShardId(u64::MAX), from: u64::MAX, until: u64::MAX };
-        let (finished, _open) =
-            (trail.mark(tenant, SourceInput::File(1)), trail.mark(tenant, longest));
+        let finished = trail.mark(tenant, SourceInput::File(1));
+        let _open = trail.mark(tenant, longest);
         drop(finished);
         let crash = Some(Crash { process: header.process, inputs: vec![(tenant, longest)] });
 

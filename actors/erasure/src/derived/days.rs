@@ -36,7 +36,8 @@ pub(super) struct Day {
 impl Day {
     pub fn id(&self) -> DayId {
         // A statement that reads no table changes the rows but not the snapshot.
-        let (build, committed) = (&self.build, self.build.built_at as u64);
+        let build = &self.build;
+        let committed = self.build.built_at as u64;
         (self.table.id, build.date, if build.is_frozen() { committed } else { build.snapshot })
     }
 
@@ -203,7 +204,8 @@ impl<'a> Queries<'a> {
         let mut stored = day.live_rows(self.store);
         while let Some(sample) = stored.try_next().await? {
             if sample.num_rows() > 0 {
-                let (replay, build) = (self.replay.as_ref(), day.replayed());
+                let replay = self.replay.as_ref();
+                let build = day.replayed();
                 return recompute::run(self.engine, replay, &day.table, &build, sample)
                     .boxed()
                     .await;

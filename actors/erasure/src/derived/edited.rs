@@ -133,7 +133,8 @@ struct Twins {
 impl Twins {
     fn add_stored(&mut self, snapshot: i64) {
         if snapshot > self.snapshot {
-            (self.snapshot, self.latest) = (snapshot, 0);
+            self.snapshot = snapshot;
+            self.latest = 0;
         }
         self.stored += 1;
         self.latest += u32::from(snapshot == self.snapshot);
@@ -159,7 +160,9 @@ impl<'a> Spared<'a> {
     /// Marks them among the next rows.
     pub fn rows(&self, scale: &Scale<'_>, rows: &RecordBatch) -> Result<Vec<bool>> {
         let mut entered = self.entered.lock().unwrap_or_else(PoisonError::into_inner);
-        let (lineage, likely, mut marks) = (self.lineage, scale.likely(rows)?, Vec::new());
+        let lineage = self.lineage;
+        let likely = scale.likely(rows)?;
+        let mut marks = Vec::new();
         let all = fingerprints(lineage, &self.baseline.generated, rows)?;
         for ((label, fingerprint), is_likely) in all.into_iter().zip(likely) {
             // A surplus row can then only be from an earlier run, and the value shows whose it was.

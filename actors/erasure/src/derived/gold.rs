@@ -214,8 +214,10 @@ impl Marts<'_> {
     pub async fn with_reproducible(&self) -> Result<Findings> {
         let mut found =
             Findings { days: BTreeSet::new(), edited: Vec::new(), ..self.findings.clone() };
-        let (mut origins, mut room) = (Origins::new(), MAX_UNEXPLAINED);
-        let (mut lineages, mut pending) = (Lineages::new(self.engine), Vec::new());
+        let mut origins = Origins::new();
+        let mut room = MAX_UNEXPLAINED;
+        let mut lineages = Lineages::new(self.engine);
+        let mut pending = Vec::new();
         let mut affected = tables::all(self.services, self.tenant, self.findings)?;
         affected.retain(|own| own.is_affected);
         for Derived { table, .. } in &affected {
@@ -254,9 +256,10 @@ impl Marts<'_> {
         rebuilt: &[(Layer, String)],
     ) -> Result<BTreeSet<String>> {
         let floor = self.services.catalog.view().erasure_floor(&self.tenant)?;
-        let (mut lineages, mut pending) = (Lineages::new(self.engine), Vec::new());
-        let (all, mut upstream) =
-            (tables::all(self.services, self.tenant, self.findings)?, Origins::new());
+        let mut lineages = Lineages::new(self.engine);
+        let mut pending = Vec::new();
+        let all = tables::all(self.services, self.tenant, self.findings)?;
+        let mut upstream = Origins::new();
         for &Derived { ref table, is_affected, .. } in &all {
             let mut days = days(self.services, table)?;
             if rebuilt.contains(&(table.layer, table.name.clone())) {
@@ -287,7 +290,8 @@ impl Marts<'_> {
         let mut queries = Queries::new(self.engine, &self.services.store);
         let mut untraced = BTreeSet::new();
         for (day, lineage, is_affected) in pending {
-            let (values, lineage) = (&self.values, lineage.as_deref());
+            let values = &self.values;
+            let lineage = lineage.as_deref();
             let scale = Scale { values, day: &day, lineage, tables: &all, upstream: &upstream };
             if !self.erase_day(request, &mut queries, &scale, is_affected).boxed().await? {
                 untraced.insert(input_name(day.table.layer, &day.table.name));
@@ -304,9 +308,13 @@ impl Marts<'_> {
         scale: &Scale<'_>,
         is_affected: bool,
     ) -> Result<bool> {
-        let (day, lineage) = (scale.day, scale.lineage);
-        let (services, store, table) = (self.services, &self.services.store, &*day.table);
-        let (compared, mut difference) = (lineage.zip(self.findings.baseline(day.id())), None);
+        let day = scale.day;
+        let lineage = scale.lineage;
+        let services = self.services;
+        let store = &self.services.store;
+        let table = &*day.table;
+        let compared = lineage.zip(self.findings.baseline(day.id()));
+        let mut difference = None;
         if let Some((lineage, baseline)) = compared {
             difference = if_possible(queries.compare(lineage, baseline, day).boxed().await)?;
         }
@@ -317,8 +325,8 @@ impl Marts<'_> {
             let Some(difference) = &difference else { return scale.certain(rows) };
             let mut hits = difference.rows(rows)?;
             if let Some(pass) = pass {
-                let (spared, digests) =
-                    (pass.rows(scale, rows)?, difference.rows_with_digest(rows)?);
+                let spared = pass.rows(scale, rows)?;
+                let digests = difference.rows_with_digest(rows)?;
                 // The query returns such a row without the reference, under another label.
                 let referring = self.values.referring(rows)?;
                 for (row, hit) in hits.iter_mut().enumerate() {
@@ -358,7 +366,8 @@ impl Marts<'_> {
         let schema = decode_schema(&table.name, &table.schema_ipc)?;
         let key = day.files[0].file.path.parse::<Key>()?.with_file(id);
         let mut writer = FileWriter::start(store, key, &schema, &Profile::Gold)?;
-        let (mut stored, pass) = (day.live_rows(store), start_pass());
+        let mut stored = day.live_rows(store);
+        let pass = start_pass();
         while let Some(batch) = stored.try_next().await? {
             let others = not(&BooleanArray::from(select(&pass, &batch)?))?;
             if others.true_count() > 0 {
@@ -403,7 +412,8 @@ impl Marts<'_> {
         file: Option<DataFile>,
         counts: Vec<u64>,
     ) -> Result<()> {
-        let (services, table) = (self.services, &*day.table);
+        let services = self.services;
+        let table = &*day.table;
         let mut evidence = Vec::new();
         for (old, rows) in day.files.iter().zip(counts) {
             evidence

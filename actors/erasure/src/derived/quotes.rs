@@ -15,7 +15,8 @@ use lakewright_proto::{Error, TenantId};
 use crate::commands::{BATCH, propose};
 
 fn find(catalog: &Catalog, tenant: TenantId, subject: &Subject) -> Result<Vec<QuotedValue>, Error> {
-    let (quotes, mut found) = (|text: &String| subject.text(text.as_bytes()), Vec::new());
+    let quotes = |text: &String| subject.text(text.as_bytes());
+    let mut found = Vec::new();
     catalog.each::<Alerts>(&tenant, |(_, at), alert| {
         found.extend(quotes(&alert.message).then_some(QuotedValue::Alert(at)));
     })?;

@@ -221,7 +221,8 @@ impl<'a> Difference<'a> {
 
     /// Returns the label of each digest with the position of its row.
     fn digests(&self, rows: &RecordBatch) -> Result<Vec<(usize, u64)>> {
-        let (mut labels, options) = (Vec::new(), FormatOptions::default());
+        let mut labels = Vec::new();
+        let options = FormatOptions::default();
         for name in &self.baseline.derived {
             let column = rows.column(rows.schema_ref().index_of(name)?);
             let values = ArrayFormatter::try_new(column.as_ref(), &options)?;
@@ -321,7 +322,8 @@ pub(super) async fn column(
     tenant: TenantId,
     of: &ColumnName,
 ) -> Result<Batches> {
-    let (((layer, table), name), session) = (of, engine.session(tenant, None)?);
+    let ((layer, table), name) = of;
+    let session = engine.session(tenant, None)?;
     let sql =
         format!("SELECT {} FROM {layer}.{}", quote::identifier(name), quote::identifier(table));
     let rows = session.run(session.plan(&sql).await?).await?;

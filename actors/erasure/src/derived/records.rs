@@ -34,9 +34,11 @@ pub(crate) async fn search(
     detector: &Arc<Detector>,
     cleared: BTreeSet<Vec<u8>>,
 ) -> Result<RecordsByKind> {
-    let (catalog, shared) = (services.catalog.clone(), Arc::clone(detector));
+    let catalog = services.catalog.clone();
+    let shared = Arc::clone(detector);
     let (mut kinds, packs, traced) = blocking(move || {
-        let (mut kinds, mut packs) = (RecordsByKind::new(), BTreeSet::new());
+        let mut kinds = RecordsByKind::new();
+        let mut packs = BTreeSet::new();
         let mut traced = BTreeSet::new();
         catalog.each_tenant_record(tenant, |record| {
             if cleared.contains(record.key) {

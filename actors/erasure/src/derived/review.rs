@@ -98,8 +98,8 @@ impl Tally {
 
 impl Marts<'_> {
     async fn tally(&self, scale: &Scale<'_>, fate: Fate<'_>) -> Result<Tally> {
-        let (mut tally, mut batches) =
-            (Tally::default(), scale.day.live_rows(&self.services.store));
+        let mut tally = Tally::default();
+        let mut batches = scale.day.live_rows(&self.services.store);
         while let Some(rows) = batches.try_next().await? {
             tally.add(scale, &fate, &rows)?;
             tokio::task::yield_now().await;
@@ -110,7 +110,8 @@ impl Marts<'_> {
     /// Predicts what becomes of a day of an affected table. Also returns false if its queries are
     /// known not to account for every row.
     async fn predict(&self, scale: &Scale<'_>, queries: &mut Queries<'_>) -> Result<(Tally, bool)> {
-        let (day, is_table) = (scale.day, scale.day.build.is_frozen());
+        let day = scale.day;
+        let is_table = scale.day.build.is_frozen();
         if !is_table {
             // A mart's query runs only if the result decides whether a row is kept.
             let tally = self.tally(scale, Fate::Weighed).await?;
@@ -118,7 +119,8 @@ impl Marts<'_> {
                 return Ok((tally, true));
             }
         }
-        let (is_rebuilt, mut compared) = (self.is_rebuilt(day)?, None);
+        let is_rebuilt = self.is_rebuilt(day)?;
+        let mut compared = None;
         if let Some(lineage) = scale.lineage.filter(|_| !is_rebuilt) {
             let baseline = self.baseline(queries, day, lineage, scale.upstream).boxed().await?;
             compared = baseline.map(|baseline| (lineage, baseline));
@@ -139,15 +141,18 @@ impl Marts<'_> {
 
     /// Searches all SQL tables, and the days of marts that are not computed again.
     pub async fn review(&self, stage: Stage) -> Result<Review> {
-        let (services, store) = (self.services, &self.services.store);
+        let services = self.services;
+        let store = &self.services.store;
         let floor = services.catalog.view().erasure_floor(&self.tenant)?;
         let all = tables::all(services, self.tenant, self.findings)?;
-        let (mut lineages, mut queries) =
-            (Lineages::new(self.engine), Queries::new(self.engine, store));
-        let (mut review, mut upstream) = (Review::default(), Origins::new());
+        let mut lineages = Lineages::new(self.engine);
+        let mut queries = Queries::new(self.engine, store);
+        let mut review = Review::default();
+        let mut upstream = Origins::new();
         let suspected = |rows: &RecordBatch| self.values.suspected(rows);
         for own in &all {
-            let (name, mut kept) = (own.name(), BTreeMap::<String, u64>::new());
+            let name = own.name();
+            let mut kept = BTreeMap::<String, u64>::new();
             for day in days(services, &own.table)? {
                 let is_table = day.build.is_frozen();
                 let is_recomputed = stage == Stage::After
@@ -168,7 +173,8 @@ impl Marts<'_> {
                 if let Some(lineage) = lineage.as_ref().filter(|_| is_table) {
                     lineage.extend(&own.table, &mut upstream);
                 }
-                let (values, lineage) = (&self.values, lineage.as_deref());
+                let values = &self.values;
+                let lineage = lineage.as_deref();
                 let scale = Scale { values, day: &day, lineage, tables: &all, upstream: &upstream };
                 let (tally, is_traced) = match stage == Stage::Before && own.is_affected {
                     true => self.predict(&scale, &mut queries).boxed().await?,

@@ -45,7 +45,8 @@ pub async fn check_inboxes(
 
 /// Deletes the earlier uploads of connectors that were ingested. Returns the number of the others.
 pub async fn delete_uploads(services: &Services, request: &SubjectErasure) -> Result<u64, Error> {
-    let (tenant, mut ingested) = (request.tenant, Vec::new());
+    let tenant = request.tenant;
+    let mut ingested = Vec::new();
     let connectors = services.catalog.view().scan::<Connectors>(&tenant)?;
     for (_, connector) in connectors {
         let config: serde_json::Value =
@@ -53,7 +54,8 @@ pub async fn delete_uploads(services: &Services, request: &SubjectErasure) -> Re
         let Some(name) = config["url"].as_str().and_then(|url| url.strip_prefix("upload:")) else {
             continue;
         };
-        let (mut until, mut is_running) = (0, false);
+        let mut until = 0;
+        let mut is_running = false;
         services.catalog.each::<Runs>(&tenant, |_, run| {
             if run.connector_id == connector.id && run.replay_of.is_none() {
                 is_running |= run.status == RunStatus::Running;
@@ -65,9 +67,11 @@ pub async fn delete_uploads(services: &Services, request: &SubjectErasure) -> Re
         ingested.extend((!is_running).then(|| (paths::uploads(tenant, name) + "/", until)));
     }
     let mut objects = services.store.list(&format!("{UPLOAD_ROOT}/tenant_id={tenant}"));
-    let (mut kept, waiting) = (0, paths::waiting_uploads(tenant));
+    let mut kept = 0;
+    let waiting = paths::waiting_uploads(tenant);
     while let Some(object) = objects.try_next().await? {
-        let (path, at) = (object.location.to_string(), object.last_modified.timestamp_micros());
+        let path = object.location.to_string();
+        let at = object.last_modified.timestamp_micros();
         if path.starts_with(&waiting) {
             continue;
         }

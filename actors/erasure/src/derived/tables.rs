@@ -40,7 +40,8 @@ pub(super) fn has_rows(findings: &Findings, layer: Layer, name: &str) -> bool {
 /// Returns the Gold and Platinum tables, each after those that it has read.
 pub(crate) fn all(services: &Services, tenant: TenantId, of: &Findings) -> Result<Vec<Derived>> {
     let tables = services.catalog.view().tables(tenant)?;
-    let (mut unaffected, mut from_silver) = (BTreeSet::new(), BTreeSet::new());
+    let mut unaffected = BTreeSet::new();
+    let mut from_silver = BTreeSet::new();
     let mut pending: Vec<(Derived, BTreeSet<TableId>)> = Vec::new();
     for table in tables {
         let has_person = has_rows(of, table.layer, &table.name);
@@ -49,7 +50,9 @@ pub(crate) fn all(services: &Services, tenant: TenantId, of: &Findings) -> Resul
             from_silver.insert(table.id);
             continue;
         }
-        let (mut inputs, mut is_written, mut is_adopted) = (BTreeSet::new(), false, false);
+        let mut inputs = BTreeSet::new();
+        let mut is_written = false;
+        let mut is_adopted = false;
         services.catalog.each::<GoldBuilds>(&table.id, |_, build| {
             inputs.extend(build.inputs.iter().filter(|i| i.is_table()).map(|i| i.table));
             is_written |= build.is_frozen();

@@ -192,7 +192,8 @@ pub async fn in_sql_table(
     identifiers: &Subject,
     table: &Table,
 ) -> Result<BTreeSet<SubjectTerm>> {
-    let (mut texts, mut all) = (BTreeSet::new(), days(services, table)?);
+    let mut texts = BTreeSet::new();
+    let mut all = days(services, table)?;
     all.retain(|day| day.build.is_frozen());
     for is_own in [true, false] {
         let known = Subject::of(key, &Vec::from_iter(texts.iter().cloned()), []);

@@ -101,7 +101,8 @@ pub(super) struct Scale<'a> {
 
 impl Scale<'_> {
     fn source(&self, column: &str) -> Source<'_> {
-        let (held, is_table) = (&self.values.findings.columns, self.day.build.is_frozen());
+        let held = &self.values.findings.columns;
+        let is_table = self.day.build.is_frozen();
         let mut source = Source { is_from_silver: !is_table, ..Source::default() };
         let shown = self.lineage.and_then(|of| of.shows.get(column)).into_iter().flatten();
         let earlier = shown.clone().filter_map(|origin| self.upstream.get(origin)).flatten();

@@ -137,7 +137,9 @@ impl Eraser {
     }
 
     async fn step(&self, request: &SubjectErasure, person: &mut Person<'_>) -> Result<(), Error> {
-        let (services, tenant, number) = (&self.services, request.tenant, request.number);
+        let services = &self.services;
+        let tenant = request.tenant;
+        let number = request.number;
         let mut entry = Entry::of(services, request).await?;
         person.findings = entry.findings.clone();
         if request.step < ErasureStep::Verify {
@@ -203,7 +205,8 @@ impl Eraser {
     }
 
     async fn purge(&self, request: &SubjectErasure, person: &Person<'_>) -> Result<(), Error> {
-        let (services, tenant) = (&self.services, request.tenant);
+        let services = &self.services;
+        let tenant = request.tenant;
         quotes::clear(services, request, &person.quotes()).await?;
         lakewright_catalog::archive::purge_runs(&services.catalog, tenant).await?;
         // The list comes first, so that the new snapshots and the backup need none of its files.
@@ -215,7 +218,9 @@ impl Eraser {
     }
 
     async fn verify(&self, request: &SubjectErasure, person: &Person<'_>) -> Result<(), Error> {
-        let (services, tenant, number) = (&self.services, request.tenant, request.number);
+        let services = &self.services;
+        let tenant = request.tenant;
+        let number = request.number;
         self.engine.sweep_caches().await;
         let sinks = services.catalog.view().running_sinks(tenant)?;
         let has_paused = services.catalog.view().scan::<Sinks>(&tenant)?.len() > sinks.len();
@@ -240,7 +245,8 @@ impl Eraser {
         let subject = person.subject();
         let found = rewrite::find(services, tenant, &subject).await?;
         if let Some((layer, name)) = found.tables.keys().next() {
-            let (from, to) = (ErasureStep::Verify, ErasureStep::Rewrite);
+            let from = ErasureStep::Verify;
+            let to = ErasureStep::Rewrite;
             propose(services, SubjectCommand::Advance { tenant, request: number, from, to })
                 .await?;
             let why =

@@ -70,8 +70,10 @@ pub(super) fn certificate(
 ) -> Result<Value, Error> {
     let files = crate::commands::rewritten(services, request)?;
     let exceptions = exceptions(services, request, detector, checks)?;
-    let (view, tenant) = (services.catalog.view(), request.tenant);
-    let (floor, mut rebuilt) = (view.erasure_floor(&tenant)?, Vec::new());
+    let view = services.catalog.view();
+    let tenant = request.tenant;
+    let floor = view.erasure_floor(&tenant)?;
+    let mut rebuilt = Vec::new();
     for table in view.tables(tenant)? {
         let last = view.previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX))?;
         if last.is_some_and(|(_, build)| build.snapshot >= floor) {
@@ -97,7 +99,8 @@ pub(super) fn certificate(
         })
     });
     let matches = checks.review.matches.iter().map(|own| {
-        let (table, column) = (detector.printable(&own.table), detector.printable(&own.column));
+        let table = detector.printable(&own.table);
+        let column = detector.printable(&own.column);
         json!({ "table": table, "column": column, "rows": own.rows })
     });
     let sinks = view.running_sinks(tenant)?.into_iter().map(|sink| sink.name);
@@ -153,7 +156,8 @@ fn exceptions(
     detector: &Detector,
     checks: &Checks,
 ) -> Result<Vec<Value>, Error> {
-    let (view, mut all) = (services.catalog.view(), Vec::new());
+    let view = services.catalog.view();
+    let mut all = Vec::new();
     if !checks.rescan.hits.is_empty() {
         // The name of an uploaded file can identify the person.
         let objects = checks.rescan.hits.iter().map(|path| match path.parse::<Key>() {
@@ -221,7 +225,8 @@ fn exceptions(
             all.push(json!({ "kind": "pack", "reason": reason, "pack": pack.name }));
         }
     }
-    let (floor, mut marts) = (view.erasure_floor(&request.tenant)?, Vec::new());
+    let floor = view.erasure_floor(&request.tenant)?;
+    let mut marts = Vec::new();
     for table in view.tables(request.tenant)?.into_iter().filter(|t| t.layer == Layer::Gold) {
         let first = view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 1)?;
         if first.iter().any(|(_, build)| build.snapshot < floor) {

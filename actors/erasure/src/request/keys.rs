@@ -39,7 +39,8 @@ impl Keys {
             }
         }
         // A load's settings belong to its run instead of its connector.
-        let (tables, mut keyless) = (services.catalog.view().tables(tenant)?, Vec::new());
+        let tables = services.catalog.view().tables(tenant)?;
+        let mut keyless = Vec::new();
         for table in tables {
             let view = services.catalog.view();
             for operation in view.operations(table.id) {

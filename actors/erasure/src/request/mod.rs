@@ -125,7 +125,8 @@ pub async fn plan(
         table.rows += hits.rows;
         table.files = table.files.max(hits.files);
     }
-    (plan.matches, plan.untraced) = (review.matches, review.untraced);
+    plan.matches = review.matches;
+    plan.untraced = review.untraced;
     let cleared = quotes::keys(&services.catalog, tenant, &person.subject(), &person.quotes())?;
     let detector = Arc::new(Detector::new(&person.key, &terms));
     plan.records = records::search(services, engine, tenant, &detector, cleared).boxed().await?;

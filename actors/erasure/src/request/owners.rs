@@ -83,8 +83,8 @@ async fn in_table(
         let gone = deleted(&services.store, stored.vector.as_ref()).await?;
         let mut batches = current_rows(&services.store, &stored.file, &gone, None, &schema).await?;
         while let Some(rows) = batches.try_next().await? {
-            let (is_named, is_derived) =
-                (by_identifier.rows(&table.name, &rows)?, named.produced(&rows)?);
+            let is_named = by_identifier.rows(&table.name, &rows)?;
+            let is_derived = named.produced(&rows)?;
             for (row, has_key) in by_key.rows(&table.name, &rows)?.into_iter().enumerate() {
                 if is_named[row] || is_derived[row] || !has_key && others.is_empty() {
                     continue;

@@ -89,14 +89,16 @@ impl<'a> Person<'a> {
 
     /// Scans the tenant's tables and adds to the findings.
     pub async fn survey(&mut self, engine: &QueryEngine) -> Result<Found, Error> {
-        let (services, tenant) = (self.services, self.tenant);
+        let services = self.services;
+        let tenant = self.tenant;
         let by_identifier = self.subject();
         let mut found = rewrite::find(services, tenant, &by_identifier).await?;
         let keys = Keys::new(services, tenant, &self.key)?;
         let recorded = self.findings.keys.clone();
         self.findings.keys.extend(keys.claims(&found, &BTreeSet::new())?);
         if self.findings.keys != recorded {
-            let (by_key, named) = (self.subject(), found);
+            let by_key = self.subject();
+            let named = found;
             found = rewrite::find(services, tenant, &by_key).await?;
             let contested =
                 owners::contested(services, tenant, (&*by_identifier, &named), (&*by_key, &found));
@@ -116,7 +118,8 @@ impl<'a> Person<'a> {
                 self.findings.ambiguous.extend(texts);
             }
         }
-        let (subject, findings) = (self.subject(), &mut self.findings);
+        let subject = self.subject();
+        let findings = &mut self.findings;
         traces::find(services, tenant, &self.key, &subject, &found, findings).await?;
         if !findings.keys.is_empty() {
             let texts = findings.traces.iter().filter(|term| term.scope == TermScope::Mention);
@@ -133,7 +136,9 @@ impl<'a> Person<'a> {
 
     /// Returns the names of the legal holds that cover any of the found rows.
     pub async fn holds(&self, found: &Found) -> Result<Vec<String>, Error> {
-        let (services, tenant, mut names) = (self.services, self.tenant, Vec::new());
+        let services = self.services;
+        let tenant = self.tenant;
+        let mut names = Vec::new();
         let holds = services.catalog.view().holds(tenant)?;
         for hold in holds {
             let covers = match &hold.scope {

@@ -36,7 +36,8 @@ pub(super) async fn visit(
     let groups: Vec<&[FileEntry]> =
         entries.chunk_by(|a, b| a.versions().1 >= b.versions().0).collect();
     for group in groups {
-        let (mut found, mut updates) = (Vec::new(), HashSet::new());
+        let mut found = Vec::new();
+        let mut updates = HashSet::new();
         for FileEntry { file, .. } in group {
             let vector = file.hidden_vector();
             let mut hits = match target {
@@ -48,8 +49,10 @@ pub(super) async fn visit(
             found.push(hits);
         }
         let Some(request) = search.request else { continue };
-        let (store, copies) = (&search.services.store, target.and_then(|(_, copies)| copies));
-        let (mut replaced, mut described) = (Vec::new(), Vec::new());
+        let store = &search.services.store;
+        let copies = target.and_then(|(_, copies)| copies);
+        let mut replaced = Vec::new();
+        let mut described = Vec::new();
         for (entry, hits) in group.iter().zip(found) {
             if hits.is_clean() && updates.is_empty() {
                 continue;
@@ -89,9 +92,13 @@ async fn write(
     fields.push(Arc::clone(&added));
     let schema = Arc::new(Schema::new(fields));
     let mut output = Replacement::start(store, &entry.file, &schema, &profile).await?;
-    let ((first, last), footer) = (entry.versions(), &mut output.footer);
-    (footer.table, footer.owner) = (table.id, Owner::Bucket(0));
-    (footer.span, footer.previous, footer.next) = (Span::Versions { first, last }, None, None);
+    let (first, last) = entry.versions();
+    let footer = &mut output.footer;
+    footer.table = table.id;
+    footer.owner = Owner::Bucket(0);
+    footer.span = Span::Versions { first, last };
+    footer.previous = None;
+    footer.next = None;
     let omitted = files::deleted(store, entry.file.hidden_vector().as_ref()).await? | &hits.rows;
     let mut batches = live_rows(store, &entry.file, &omitted, None).await?;
     while let Some(batch) = batches.try_next().await? {

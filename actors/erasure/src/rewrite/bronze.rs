@@ -117,8 +117,10 @@ async fn scan(
     let mut batches = files::open(&search.services.store, &entry.file).await?.stream(None)?;
     while let Some(batch) = batches.try_next().await? {
         let batch = conform(&batch, &schemas::bronze())?;
-        let (pipeline, subject) = (Arc::clone(pipeline), Arc::clone(&search.subject));
-        let (rows, former) = (batch.clone(), former.to_vec());
+        let pipeline = Arc::clone(pipeline);
+        let subject = Arc::clone(&search.subject);
+        let rows = batch.clone();
+        let former = former.to_vec();
         let matched = blocking(move || {
             let (mut hits, output) = pipeline.matches(&subject, &rows)?;
             subject.mark_former(&former, &rows, &mut hits)?;
@@ -240,7 +242,9 @@ async fn rewrite(
     records: Records,
     request: u32,
 ) -> Result<()> {
-    let (store, file, schema) = (&search.services.store, &entry.file, schemas::bronze());
+    let store = &search.services.store;
+    let file = &entry.file;
+    let schema = schemas::bronze();
     let mut output = Replacement::start(store, file, &schema, &Profile::Bronze).await?;
     // A restore may use the file in place of any that it overlaps, since it is committed.
     if let Some(origin) = &mut output.footer.origin {

@@ -99,7 +99,8 @@ impl BucketRewrite {
         rows: &RoaringTreemap,
         copies: Option<&Copies>,
     ) -> Result<Option<DataFile>> {
-        let (store, schema) = (&self.context.store, &self.context.schema);
+        let store = &self.context.store;
+        let schema = &self.context.schema;
         let vector = self.state.deletion_vectors.iter().find(|v| v.data_file == file.id);
         let deleted = files::deleted(store, vector).await?;
         let omitted = &deleted | rows;
@@ -144,7 +145,8 @@ impl BucketRewrite {
         receipt: Option<RewriteReceipt>,
         tombstone: impl Fn(Entry) -> Option<Entry>,
     ) -> Result<RewriteSilver> {
-        let (context, runs) = (&self.context, &self.state.index);
+        let context = &self.context;
+        let runs = &self.state.index;
         let index = KeyIndex::open(&context.store, runs, &context.blocks).await?;
         let order = runs.last().map_or(0, |run| run.level_order) + 1;
         let expected = runs.iter().map(|run| run.entries).sum();

@@ -23,7 +23,8 @@ pub(crate) const CHUNK_BYTES: u64 = 8 << 20;
 
 /// Returns the live files of an append-only table in row order, including folded ones.
 pub(super) async fn live(services: &Services, table: TableId) -> Result<Vec<FileEntry>> {
-    let (catalog, store) = (&services.catalog, &services.store);
+    let catalog = &services.catalog;
+    let store = &services.store;
     lakewright_catalog::appended::read::added_files(catalog, store, table, &(0..=u64::MAX)).await
 }
 
@@ -31,7 +32,9 @@ pub(super) async fn live(services: &Services, table: TableId) -> Result<Vec<File
 #[boxed]
 pub async fn unfold(services: &Services, manifest: &Manifest) -> Result<()> {
     let entries = services.manifests.load(services.store.inner().as_ref(), manifest).await?;
-    let (table, manifest, entries) = (manifest.table, manifest.id, entries.to_vec());
+    let table = manifest.table;
+    let manifest = manifest.id;
+    let entries = entries.to_vec();
     propose(services, RewriteCommand::Unfold { table, manifest, entries }).await.map(drop)
 }
 

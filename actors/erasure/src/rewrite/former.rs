@@ -40,7 +40,8 @@ impl Former {
         (shard, offsets): (ShardId, Range<u64>),
         (stream, current): (&str, &Pipeline),
     ) -> Result<Vec<FormerColumn>> {
-        let (catalog, mut hashes) = (&services.catalog, self.packs.clone());
+        let catalog = &services.catalog;
+        let mut hashes = self.packs.clone();
         let mut end = offsets.end;
         while end > offsets.start {
             let view = catalog.view();

@@ -81,11 +81,13 @@ pub(super) async fn entity_file(
         && table.buckets > 0
         && !target.payloads.is_empty()
         && !dead.is_empty();
-    let (mut first, mut seen) = (0, Addresses::default());
+    let mut first = 0;
+    let mut seen = Addresses::default();
     let mut batches = files::open(&search.services.store, file).await?.stream(None)?;
     while let Some(batch) = batches.try_next().await? {
         let batch = rename(&batch, &schema)?;
-        let (subject, name) = (Arc::clone(&search.subject), target.table.name.clone());
+        let subject = Arc::clone(&search.subject);
+        let name = target.table.name.clone();
         let own = project(&batch, |column| target.is_own(column))?;
         let all = project(&batch, |column| column != "_source_key")?;
         let columns = all.schema();
@@ -261,7 +263,8 @@ pub(super) async fn system_file(
     table: &Table,
     file: &DataFile,
 ) -> Result<FileHits> {
-    let (mut found, mut first) = (FileHits::default(), 0);
+    let mut found = FileHits::default();
+    let mut first = 0;
     if search.clean.contains(&file.id) {
         return Ok(found);
     }

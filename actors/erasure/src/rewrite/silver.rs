@@ -33,7 +33,8 @@ pub(super) async fn visit(search: &mut Search, target: &Target) -> Result<()> {
     let mut visit = Visit { search, target, copies, hits: HashMap::new(), keys: HashSet::new() };
     for entry in files::live(&services, target.changes.id).await? {
         visit.forget(entry.file.id);
-        let (vector, scope) = (entry.file.hidden_vector(), (target, visit.copies.as_ref()));
+        let vector = entry.file.hidden_vector();
+        let scope = (target, visit.copies.as_ref());
         let file = (&entry.file, vector.as_ref());
         visit.keys.extend(entity_file(visit.search, scope, &target.changes, file).await?.keys);
     }
@@ -114,7 +115,8 @@ impl Visit<'_> {
         for file in bucket.state.files.clone() {
             let Some(hits) = self.hits.get(&file.id) else { continue };
             let output = bucket.replace(&file, &hits.rows, self.copies.as_ref()).await?;
-            let (store, pair) = (&self.search.services.store, (&file, output.as_ref()));
+            let store = &self.search.services.store;
+            let pair = (&file, output.as_ref());
             receipt.files.push(files::describe(store, &bucket.table, pair, hits.count()).await?);
         }
         let keep = |e: Entry| (e.state == State::Tombstone && !self.is_erased(&e)).then_some(e);

@@ -49,7 +49,8 @@ impl Target {
             let Some(changes) = tables.iter().find(|t| Some(t.id) == table.changes) else {
                 continue;
             };
-            let (mut key, mut looked_up) = (Vec::new(), Vec::new());
+            let mut key = Vec::new();
+            let mut looked_up = Vec::new();
             let mut payloads = payloads(&decode_schema(&table.name, &table.schema_ipc)?);
             let pack = table.pack.as_ref().map(|hash| services.packs.pack(&services.catalog, hash));
             let pack = pack.transpose().map_err(unavailable)?;

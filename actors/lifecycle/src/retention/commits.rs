@@ -68,7 +68,8 @@ pub(super) async fn drop_silver(
 
 fn silver_step(pass: &Pass, table: &Table, bucket: u32, before: i64) -> Result<Option<Expired>> {
     let view = pass.services.catalog.view();
-    let (merge, refresh) = (|n| (table.id, bucket, CommitSeq(n)), |n: u64| (table.id, bucket, n));
+    let merge = |n| (table.id, bucket, CommitSeq(n));
+    let refresh = |n: u64| (table.id, bucket, n);
     let merges = view.between::<SilverCommits>(&merge(0), &merge(u64::MAX), STEP)?.into_iter();
     let mut merges: Vec<_> =
         merges.take_while(|(_, c)| c.committed_at < before).map(|(key, _)| key.2).collect();

@@ -46,7 +46,8 @@ pub(super) async fn expire(pass: &Pass, table: &Table, before: i64, removes: boo
         Definition::None => drop(builds.pop_if(|(_, last)| last.is_frozen())),
     }
     builds.retain(|(_, build)| build.built_at < before);
-    let (mut due, mut days) = (Due::default(), Vec::new());
+    let mut due = Due::default();
+    let mut days = Vec::new();
     'builds: for (_, build) in builds {
         let own: Vec<&DataFile> = build.files.iter().filter_map(|id| files.get(id)).collect();
         for file in &own {
@@ -69,7 +70,8 @@ pub(super) async fn expire(pass: &Pass, table: &Table, before: i64, removes: boo
 }
 
 fn definition(pass: &Pass, table: &Table) -> Result<Definition> {
-    let (services, is_platinum) = (&pass.services, table.layer == Layer::Platinum);
+    let services = &pass.services;
+    let is_platinum = table.layer == Layer::Platinum;
     let pins = services.catalog.view().scan::<PackPins>(&pass.tenant)?;
     for (_, hash) in pins {
         let pack = services.packs.pack(&services.catalog, &hash);
@@ -96,8 +98,8 @@ async fn features(
     let mut due = Due::default();
     for file in files.values() {
         let store = &pass.services.store;
-        let (mut rows, mut batches) =
-            (0, rows_between(store, file, 0..file.rows, &["known_to"]).await?);
+        let mut rows = 0;
+        let mut batches = rows_between(store, file, 0..file.rows, &["known_to"]).await?;
         while let Some(batch) = batches.try_next().await? {
             let column = batch.columns().first();
             let ends = column.and_then(|c| c.as_primitive_opt::<TimestampMicrosecondType>());

@@ -43,7 +43,8 @@ pub async fn run(pass: &Pass, mode: Mode) -> Result<Vec<(Table, Due)>> {
     if mode != Mode::DryRun && cluster.is_some_and(|cluster| cluster.doubts_clock()) {
         return Err(Rejection::ClockUnconfirmed.error(&[]).into());
     }
-    let (mut report, mut failure) = (Vec::new(), None);
+    let mut report = Vec::new();
+    let mut failure = None;
     for table in pass.tables()? {
         let mut outcome = of_table(pass, &table, mode).await;
         for _ in 1..ATTEMPTS {

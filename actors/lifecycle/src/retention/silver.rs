@@ -41,7 +41,9 @@ pub(super) async fn expire(pass: &Pass, table: &Table, before: i64, removes: boo
         let state = pass.services.catalog.view().bucket_state(table.id, bucket)?;
         let mut old = old_rows(pass, table, &state, before).await?;
         while !old.is_empty() {
-            let (mut step, mut bytes, mut keys) = (Vec::new(), 0, 0);
+            let mut step = Vec::new();
+            let mut bytes = 0;
+            let mut keys = 0;
             for file in &state.files {
                 if step.len() == STEP_FILES || bytes >= STEP_BYTES || keys >= STEP_ROWS {
                     break;
@@ -123,7 +125,8 @@ async fn spare_redelivered(
     before: i64,
     step: &mut [(DataFile, RoaringTreemap)],
 ) -> Result<()> {
-    let (catalog, store) = (&pass.services.catalog, &pass.services.store);
+    let catalog = &pass.services.catalog;
+    let store = &pass.services.store;
     let results = catalog.view().table_by_name(pass.tenant, Layer::System, QUALITY_RESULTS)?;
     let Some(results) = results else { return Ok(()) };
     let mut keys = Vec::new();
@@ -167,7 +170,8 @@ async fn remove(
     before: i64,
     step: &[(DataFile, RoaringTreemap)],
 ) -> Result<()> {
-    let (table, watermark) = (bucket.table.clone(), bucket.state.watermark);
+    let table = bucket.table.clone();
+    let watermark = bucket.state.watermark;
     // Merges ran until the pause, and may have renewed rows or replaced files.
     let current = old_rows(pass, &table, &bucket.state, before).await?;
     let mut step = step.to_vec();

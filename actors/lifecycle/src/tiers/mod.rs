@@ -101,7 +101,9 @@ fn replaceable(pass: &Pass, table: &Table, files: &[FileEntry]) -> Result<HashSe
 /// Moves the files that are due and returns their count and bytes.
 #[boxed]
 pub async fn run(pass: &Pass) -> Result<(u64, u64)> {
-    let (mut count, mut bytes, mut failure) = (0, 0, None);
+    let mut count = 0;
+    let mut bytes = 0;
+    let mut failure = None;
     let is_on = pass.policy.ia_days > 0 || pass.policy.glacier_days > 0;
     for table in pass.tables()? {
         if !is_on || !pass.services.store.has_classes() || table.bytes < rule::MIN_BYTES {
@@ -113,12 +115,14 @@ pub async fn run(pass: &Pass) -> Result<(u64, u64)> {
             let _moving = MOVING.lock().await;
             let client = pass.services.store.classes().await?;
             let copies: Vec<_> = some.iter().map(|placement| change(&client, placement)).collect();
-            let (outcomes, mut moved) = (join_all(copies).await, Vec::new());
+            let outcomes = join_all(copies).await;
+            let mut moved = Vec::new();
             let all_failed = outcomes.iter().all(Result::is_err);
             for (placement, outcome) in some.iter().zip(outcomes) {
                 match outcome {
                     Ok(Some(class)) => {
-                        (count, bytes) = (count + 1, bytes + placement.file.size);
+                        count = count + 1;
+                        bytes = bytes + placement.file.size;
                         moved.push((placement.file.id, class));
                     }
                     Ok(None) => {}

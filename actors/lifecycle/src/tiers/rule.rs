@@ -48,7 +48,8 @@ mod tests {
 
     /// Returns the moves of a file written on day 0 and deleted on day `end`. Panics on a fee.
     fn moves(size: u64, data_age: i64, end: i64) -> Vec<(i64, StorageClass)> {
-        let (data_at, tier) = (-data_age * DAY_US, FileTier::default());
+        let data_at = -data_age * DAY_US;
+        let tier = FileTier::default();
         let mut file = Facts { size, data_at, settled_at: DAY_US, tier };
         let mut moves = Vec::new();
         for day in 0..end {

@@ -167,7 +167,8 @@ impl<'a> Results<'a> {
         at: usize,
         prepared: Prepared,
     ) -> Result<Outcome, Error> {
-        let (services, mart) = (self.services, &round.nodes[at].mart);
+        let services = self.services;
+        let mart = &round.nodes[at].mart;
         if let Some(ended) = prepared.ended
             && let Err(e) = build::commit(services, mart, ended).await
         {
@@ -224,7 +225,8 @@ async fn report_violations(services: &Services, round: &Round, at: usize, rows: 
     if mart.checks.is_empty() || mart.notice.is_some() {
         return;
     }
-    let (name, checked) = (&mart.name, mart.checks.join(", "));
+    let name = &mart.name;
+    let checked = mart.checks.join(", ");
     let message = format!("a check of {checked} failed; violations in gold.{name}: {rows}");
     let alert = Alert::new(round.tenant, "mart_check_failed", name, message);
     if let Err(e) = services.catalog.propose("node", Command::RaiseAlert(alert)).await {

@@ -60,7 +60,8 @@ pub async fn make_current(
         for at in wanted {
             let node = &round.nodes[at];
             let upstream = round.ancestors(at).into_iter().find_map(|i| {
-                let (name, e) = (round.nodes[i].name(), errors.get(&i)?);
+                let name = round.nodes[i].name();
+                let e = errors.get(&i)?;
                 let message = e
                     .to_message()
                     .within(|why| format!("it reads {name}, which cannot be built: {why}"));

@@ -173,7 +173,8 @@ impl Round {
             };
             for (pack, mart) in added {
                 let shape = session.mart_shape(&pack, &mart).await;
-                let (upstream, tables) = (Vec::new(), Vec::new());
+                let upstream = Vec::new();
+                let tables = Vec::new();
                 round.nodes.push(Node {
                     pack,
                     mart,
@@ -213,7 +214,8 @@ impl Round {
         self.snapshot = view.version()?;
         // Builds record their inputs in this order, so it must not depend on the round's target.
         self.nodes.sort_by_cached_key(|node| {
-            let (pack, mart) = (&node.pack.pack, &node.mart);
+            let pack = &node.pack.pack;
+            let mart = &node.mart;
             let position = pack.marts().iter().position(|own| own.is(mart.layer, &mart.name));
             let depth = node.shape.as_ref().map_or(0, |shape| shape.depth);
             (depth, mart.by.is_empty(), pack.name().to_owned(), position)
@@ -307,7 +309,8 @@ impl Round {
     /// Adds the short builds that would follow those of the stale among `marts`, so that a build on
     /// request commits its whole chain.
     fn with_followers(&self, marts: &[usize]) -> Vec<usize> {
-        let (current, mut all) = (self.current(), marts.to_vec());
+        let current = self.current();
+        let mut all = marts.to_vec();
         let is_quick = |at: usize| {
             let node = &self.nodes[at];
             let cost = node.last.as_ref().and_then(|last| last.refresh.as_ref()?.cost);

@@ -69,7 +69,8 @@ impl Queue {
         }
         let mut pending = steps.to_vec();
         pending.sort_by_key(|step| (!awaited.contains(&step.at), step.at));
-        let (running, shared_memory) = (Vec::new(), Vec::new());
+        let running = Vec::new();
+        let shared_memory = Vec::new();
         Self { pending, running, chain, awaited, limit, shared_memory, given_up: Instant::now() }
     }
 
@@ -163,11 +164,13 @@ impl Round {
             }
         }
         let limit = engine.options().partitions.clamp(2, CONCURRENT);
-        let (mut queue, mut builds) = (Queue::new(self, steps, limit), FuturesUnordered::new());
+        let mut queue = Queue::new(self, steps, limit);
+        let mut builds = FuturesUnordered::new();
         loop {
             results.commit(self, |at| !queue.is_open(at)).boxed().await?;
             if let Some(step) = queue.next(self) {
-                let (at, begun) = (step.at, Instant::now());
+                let at = step.at;
+                let begun = Instant::now();
                 let is_overtaken = overtaken.contains(&at) && step.mode != Mode::Full;
                 match self.task(at, step.mode, results.staged()) {
                     Ok(Some(task)) if !is_overtaken => {
@@ -220,7 +223,8 @@ impl Round {
         at: usize,
         mode: Mode,
     ) -> Result<Outcome, Error> {
-        let (steps, busy) = ([Step { at, mode, is_short: false }], watch::Sender::default());
+        let steps = [Step { at, mode, is_short: false }];
+        let busy = watch::Sender::default();
         let mut outcomes = self.build_all(services, engine, &steps, &busy).await?;
         outcomes.pop().map_or(Ok(Outcome::Skipped), |(_, outcome)| outcome)
     }

@@ -84,7 +84,8 @@ pub(crate) fn decide(round: &Round, paces: &[Pace], deferred: &[usize]) -> Vec<A
 
 /// Returns the action for a stale mart, regardless of whether its upstream marts are ready.
 fn on_its_own(round: &Round, at: usize, pace: &Pace, follows: bool) -> Action {
-    let (node, now) = (&round.nodes[at], round.now);
+    let node = &round.nodes[at];
+    let now = round.now;
     let waiting_since = pace.waiting_since.unwrap_or(now);
     if !node.mart.checks.is_empty()
         && now < waiting_since + CHECK_DELAY

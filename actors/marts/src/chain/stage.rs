@@ -41,7 +41,8 @@ impl Staging {
         let session = pinned.with_pinned(&self.pack)?;
         let Some((pack, mart)) = session.mart(Layer::Gold, name)? else { return Ok(None) };
         let mut round = Round::open_rebuilt(services, &session, &mart, cluster_us()).await?;
-        let (mut target, mut is_final) = (0, true);
+        let mut target = 0;
+        let mut is_final = true;
         for at in 0..round.nodes.len() {
             let other = round.nodes[at].mart.clone();
             if other.is(Layer::Gold, name) {

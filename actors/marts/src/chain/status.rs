@@ -40,7 +40,8 @@ pub async fn status(
 ) -> Result<Vec<Status>, Error> {
     let session = engine.session(tenant, None)?;
     let round = Round::open(services, &session, target, now).await?;
-    let (current, mut all) = (round.current(), Vec::new());
+    let current = round.current();
+    let mut all = Vec::new();
     for (pack, mart) in session.marts()? {
         if target.is_some_and(|target| !target.is(mart.layer, &mart.name)) {
             continue;

@@ -20,7 +20,8 @@ impl Round {
         mode: Mode,
         staged: Vec<Arc<StagedMart>>,
     ) -> Result<Option<Task>, Error> {
-        let (node, current) = (&self.nodes[at], self.current());
+        let node = &self.nodes[at];
+        let current = self.current();
         let shape = node.shape.clone()?;
         let is_ready = node.rebuilding.is_empty() && node.upstream.iter().all(|i| current[*i]);
         if current[at] && mode != Mode::Full || !is_ready {

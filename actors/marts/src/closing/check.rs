@@ -68,7 +68,8 @@ impl Check<'_> {
         models: &[String],
         attempt: &CheckedModel,
     ) -> Result<Vec<(String, Outcome)>, Error> {
-        let (catalog, closing) = (&self.services.catalog, self.closing);
+        let catalog = &self.services.catalog;
+        let closing = self.closing;
         let definitions = lakewright_metrics::for_tenant(&catalog.view(), closing.tenant)?;
         let session = self.engine.session(closing.tenant, None)?;
         let mut progress = Progress {
@@ -78,7 +79,8 @@ impl Check<'_> {
             changed: Vec::new(),
             rows: 0,
         };
-        let (mut metrics, mut outcomes) = (figures::by_model(closing.figures.keys()), Vec::new());
+        let mut metrics = figures::by_model(closing.figures.keys());
+        let mut outcomes = Vec::new();
         for model in models {
             let metrics = metrics.remove(model).unwrap_or_default();
             let outcome = self.model(&mut progress, &definitions, model, metrics, attempt);
@@ -146,7 +148,8 @@ impl Check<'_> {
         let exact = match progress.exact.take() {
             Some(exact) => exact,
             None => {
-                let (session, present) = (&progress.session, progress.session.present()?);
+                let session = &progress.session;
+                let present = progress.session.present()?;
                 super::exact_at(self.services, session, present).await?
             }
         };
@@ -185,7 +188,8 @@ impl Check<'_> {
 
     /// Returns `None` if a table has no version. The rates change only with the packs.
     fn table_ids(&self, passport: &Passport) -> Result<Option<Vec<TableId>>, Error> {
-        let (view, mut ids) = (self.services.catalog.view(), Vec::new());
+        let view = self.services.catalog.view();
+        let mut ids = Vec::new();
         for read in
             passport.tables.iter().filter(|t| (t.layer, &*t.table) != (Layer::System, "rates"))
         {

@@ -39,11 +39,16 @@ pub(super) async fn report(
         let metric = definitions.metric(name).ok().map(|(_, metric)| metric);
         metric.map(|m| (!matches!(m.formula, Formula::Part(_)), m.origin.clone()))
     });
-    let (mut restated, mut listed, begun) = (closing.restated.clone(), Vec::new(), Instant::now());
+    let mut restated = closing.restated.clone();
+    let mut listed = Vec::new();
+    let begun = Instant::now();
     for (name, figure) in &changed {
-        let (closed, current) = (closed_value(closing, name), figure.value.as_deref());
-        let (old, new) = (closed.unwrap_or("null"), current.unwrap_or("null"));
-        let (old, new) = (trimmed(old), short(trimmed(new)));
+        let closed = closed_value(closing, name);
+        let current = figure.value.as_deref();
+        let old = closed.unwrap_or("null");
+        let new = current.unwrap_or("null");
+        let old = trimmed(old);
+        let new = short(trimmed(new));
         if figure.equals(closed) {
             restated.remove(name);
             listed.push(format!("{name} is {old} again"));
@@ -128,7 +133,8 @@ async fn causes(
     if let Some(lacking) = change.lacking_rates.last() {
         return Ok(lacking.clone());
     }
-    let (mut causes, closed) = (Vec::new(), closed_value(closing, name));
+    let mut causes = Vec::new();
+    let closed = closed_value(closing, name);
     // The same data gives another figure only under other definitions.
     let recomputed = Figure { value: change.before, is_float: change.is_float };
     if !recomputed.equals(closed) {

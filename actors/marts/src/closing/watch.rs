@@ -109,7 +109,8 @@ impl Watch {
         tenant: TenantId,
         now: i64,
     ) -> Result<BTreeMap<String, Due>, Error> {
-        let (closings, mut due) = (newest(view, tenant)?, BTreeMap::new());
+        let closings = newest(view, tenant)?;
+        let mut due = BTreeMap::new();
         self.months.retain(|name, month| {
             closings.get(name).is_some_and(|closing| closing.known_at == month.checked.known_at)
         });
@@ -127,7 +128,8 @@ impl Watch {
                     view.get::<CheckedMonths>(&(tenant, name.clone()))?.unwrap_or_default();
             }
             if month.checked.known_at != closing.known_at || month.checked.packs != packs {
-                let (known_at, packs) = (closing.known_at, packs.clone());
+                let known_at = closing.known_at;
+                let packs = packs.clone();
                 month.checked = CheckedMonth { known_at, packs, ..CheckedMonth::default() };
             }
             let models = month.due(&closing, &versions, now);
@@ -153,7 +155,8 @@ impl Watch {
         let month = self.months.get_mut(&closing.month)?;
         let may_wait = now - month.waiting_since.unwrap_or(now) < PATIENCE;
         let check = Check { services, engine, closing, last: &month.checked, now, may_wait };
-        let (mut is_waiting, mut failure) = (false, None);
+        let mut is_waiting = false;
+        let mut failure = None;
         for (model, outcome) in check.run(models).await {
             let checked = match outcome {
                 Outcome::Waiting => {

@@ -82,7 +82,8 @@ fn fit(points: &[Vec<f32>], mut centres: Centres, seed: u64) -> Fit {
         if groups == fit.groups {
             break;
         }
-        (fit.centres, fit.groups) = (means(points, &groups, fit.centres.len()), groups);
+        fit.centres = means(points, &groups, fit.centres.len());
+        fit.groups = groups;
     }
     fit
 }

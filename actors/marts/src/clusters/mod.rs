@@ -112,7 +112,8 @@ async fn groups_before(session: &QuerySession, table: &str) -> Result<HashMap<St
         2 * SAMPLE
     );
     for batch in session.collect(&sql).await? {
-        let (ids, numbers) = (texts(&batch, 0)?, batch.column(1).as_primitive::<Int64Type>());
+        let ids = texts(&batch, 0)?;
+        let numbers = batch.column(1).as_primitive::<Int64Type>();
         let pairs = ids.iter().zip(numbers);
         groups
             .extend(pairs.filter_map(|(id, n)| Some((id?.to_owned(), usize::try_from(n?).ok()?))));
@@ -122,7 +123,9 @@ async fn groups_before(session: &QuerySession, table: &str) -> Result<HashMap<St
 
 impl Build {
     fn take(&mut self, batch: &RecordBatch) -> Result<()> {
-        let (ids, names, texts) = (texts(batch, 0)?, texts(batch, 1)?, texts(batch, 2)?);
+        let ids = texts(batch, 0)?;
+        let names = texts(batch, 1)?;
+        let texts = texts(batch, 2)?;
         for row in 0..batch.num_rows() {
             if let Some(complete) = self.current.take_if(|member| member.id != ids.value(row)) {
                 self.admit(complete);

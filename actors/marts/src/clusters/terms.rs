@@ -115,7 +115,8 @@ impl Vocabulary {
         let mut words: Vec<(bool, f32, &str)> = scored.collect();
         words.sort_by(|a, b| b.0.cmp(&a.0).then(b.1.total_cmp(&a.1)).then(a.2.cmp(b.2)));
         words.truncate(words.partition_point(|word| word.0).max(1));
-        let (mut analyzer, mut stems) = (Analyzer::default(), HashSet::new());
+        let mut analyzer = Analyzer::default();
+        let mut stems = HashSet::new();
         let words = words.into_iter().map(|(.., word)| word);
         let distinct = words.filter(|word| stems.insert(analyzer.term(word)));
         distinct.take(LABEL).collect::<Vec<_>>().join(", ")
@@ -136,7 +137,8 @@ mod tests {
         let network = "customer router firewall ".repeat(20) + "invoice refund tax";
         let mut all = Vocabulary::default();
         let groups = [billing, network].map(|text| {
-            let (mut group, mut terms) = (Vocabulary::default(), Terms::default());
+            let mut group = Vocabulary::default();
+            let mut terms = Terms::default();
             terms.count(&text);
             group.add(&terms);
             all.add(&terms);

@@ -102,7 +102,8 @@ pub async fn compare(
     let session = session.with_definitions(extended)?;
     let [totals, groups] =
         [&[][..], &out.by[..]].map(|by| statement(model, &measures, by, &out.periods, &conditions));
-    let (totals, groups) = (session.plan(&totals).await?, session.plan(&groups).await?);
+    let totals = session.plan(&totals).await?;
+    let groups = session.plan(&groups).await?;
     let passport = session.passport(&groups).await?;
     out.notices.extend(passport.notices);
     out.masked = passport.masked.into_iter().filter(|name| out.by.contains(name)).collect();
@@ -138,7 +139,8 @@ pub async fn compare(
     let places = decimal_places(&values, is_float);
     out.change = round(&(&values[1] - &values[0]), places);
     let mut ranking = Ranking { limit, places, ..Ranking::default() };
-    let (mut rows, mut group) = (text::run(&session, groups).await?, Contributor::default());
+    let mut rows = text::run(&session, groups).await?;
+    let mut group = Contributor::default();
     while let Some(mut row) = rows.try_next().await? {
         let key = row.split_off(1 + measures.len());
         if key != group.key {
@@ -170,8 +172,8 @@ async fn require_rates(session: &QuerySession, ask: &Bound, period: &str) -> Res
 
 /// Validates a question, and returns its comparison without figures.
 fn describe(definitions: &Definitions, ask: &Question, now: i64) -> Result<Comparison, Error> {
-    let ((model, metric), calendar) =
-        (definitions.metric(ask.first_metric()?)?, &definitions.calendar);
+    let (model, metric) = definitions.metric(ask.first_metric()?)?;
+    let calendar = &definitions.calendar;
     let periods = ask.comparison.clone().unwrap_or_default();
     let to = Period::parse(&periods.to, calendar)?;
     let from = if periods.from.is_empty() {
@@ -224,11 +226,12 @@ fn with_parts(
     metric: &Metric,
     parts: &[&Part],
 ) -> (Arc<Definitions>, Vec<String>) {
-    let (mut extended, mut names) =
-        (definitions.clone(), vec![metric.name.clone(), format!("{}{MISSING}", metric.name)]);
+    let mut extended = definitions.clone();
+    let mut names = vec![metric.name.clone(), format!("{}{MISSING}", metric.name)];
     for own in extended.models.iter_mut().filter(|own| own.name == model.name) {
         for (at, part) in parts.iter().enumerate() {
-            let (name, formula) = (format!("part__{at}"), Formula::Part(Part::clone(part)));
+            let name = format!("part__{at}");
+            let formula = Formula::Part(Part::clone(part));
             names.push(name.clone());
             Arc::make_mut(own).metrics.push(Metric {
                 name,
@@ -257,7 +260,8 @@ fn statement(
     let clause = |name: &str| {
         if by.is_empty() { String::new() } else { format!("{name} {}", keys.join(", ")) }
     };
-    let (model, group) = (quote::identifier(&model.name), clause("GROUP BY"));
+    let model = quote::identifier(&model.name);
+    let group = clause("GROUP BY");
     let [from, to] = [0, 1].map(|side: usize| {
         let period = &periods[side];
         format!("SELECT {side} AS period__, {columns} FROM metrics.{model} WHERE {period}{filters} {group}")

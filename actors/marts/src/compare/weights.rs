@@ -75,7 +75,9 @@ pub(super) fn weigh(
 }
 
 fn combine(a: &Weighted, operator: Operator, b: &Weighted) -> Option<Weighted> {
-    let ([a0, a1], [b0, b1], one) = (&a.values, &b.values, BigDecimal::one());
+    let [a0, a1] = &a.values;
+    let [b0, b1] = &b.values;
+    let one = BigDecimal::one();
     let (values, of_a, of_b) = match operator {
         Operator::Add => ([a0 + b0, a1 + b1], one.clone(), one),
         Operator::Subtract => ([a0 - b0, a1 - b1], one.clone(), -one),

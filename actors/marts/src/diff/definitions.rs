@@ -162,7 +162,8 @@ pub async fn definitions(
     proposal: &Proposal,
 ) -> Result<Vec<DefinitionChange>, Error> {
     let open = || engine.session(proposal.tenant, None);
-    let (before, after) = (open()?.with_empty_marts()?, proposal.pinned_in(engine, open()?)?);
+    let before = open()?.with_empty_marts()?;
+    let after = proposal.pinned_in(engine, open()?)?;
     let mut all = of_packs(&before, proposal)?;
     let metrics = of_metrics([&*before.definitions()?, &*after.definitions()?]);
     // Nothing that exists can read what is new.
@@ -184,7 +185,8 @@ pub async fn definitions(
         let reads_metrics = redefines_metrics
             && before.mart_shape(&pack, &mart).await.is_ok_and(|shape| shape.uses_definitions);
         if reads_metrics || reads_any(&before, &pack, &mart, &changed).await? {
-            let (kind, reason) = (kind_of_marts(&pack.pack), "what it reads changes".to_owned());
+            let kind = kind_of_marts(&pack.pack);
+            let reason = "what it reads changes".to_owned();
             all.push(DefinitionChange { kind, name: mart.name, outcome: Outcome::Follow, reason });
         }
     }
@@ -199,7 +201,8 @@ pub(super) async fn reads_any(
     mart: &Mart,
     changed: &BTreeSet<String>,
 ) -> Result<bool, Error> {
-    let (mut pending, mut seen) = (vec![(Arc::clone(pack), mart.clone())], BTreeSet::new());
+    let mut pending = vec![(Arc::clone(pack), mart.clone())];
+    let mut seen = BTreeSet::new();
     while let Some((pack, mart)) = pending.pop().filter(|_| !changed.is_empty()) {
         // Include a mart that fails to plan, so that its error is reported.
         let Ok(shape) = session.mart_shape(&pack, &mart).await else { return Ok(true) };

@@ -53,7 +53,8 @@ pub struct EntityDiff {
 
 impl EntityDiff {
     pub(super) fn refused(entity: &Entity, plan: &EntityPlan) -> Self {
-        let (name, table) = (entity.name().to_owned(), entity.table().to_owned());
+        let name = entity.name().to_owned();
+        let table = entity.table().to_owned();
         Self {
             entity: name,
             table,
@@ -84,8 +85,10 @@ impl Job<'_> {
         plan: &EntityPlan,
         (changes, rows): (&TableSpec, &TableSpec),
     ) -> Result<EntityDiff, WorkError> {
-        let (services, store, tenant, hash) =
-            (self.services, &self.store, self.ask.proposal.tenant, versions.new.hash());
+        let services = self.services;
+        let store = &self.store;
+        let tenant = self.ask.proposal.tenant;
+        let hash = versions.new.hash();
         let live = self.pinned.tables.get(entity.table());
         let upto = live.map_or(self.pinned.head, |l| l.state.watermark);
         let window = Window::newest(services, tenant, entity.streams(), upto, self.ask.records)?;
@@ -202,9 +205,12 @@ impl TrialBuild<'_> {
     ) -> Result<(), WorkError> {
         // Replayed dead letters are merged again, but were already counted when first read.
         let is_read = matches!(commit.source, BronzeSource::Read { .. });
-        let (mut ours, mut theirs) = (Vec::new(), Vec::new());
-        let (entity, judged, records, keeps) =
-            (self.entity, &mut self.judged, &mut self.records, self.before.is_some());
+        let mut ours = Vec::new();
+        let mut theirs = Vec::new();
+        let entity = self.entity;
+        let judged = &mut self.judged;
+        let records = &mut self.records;
+        let keeps = self.before.is_some();
         let take = |outputs: Vec<PipelineOutput>| {
             let mut outputs = outputs.into_iter();
             let Some(new) = outputs.next() else { return };

@@ -66,7 +66,9 @@ impl Job<'_> {
         moved: &BTreeSet<&str>,
     ) -> Result<(Vec<MartDiff>, Vec<MetricDiff>), WorkError> {
         self.progress_tx.send_replace(Progress::default());
-        let (services, store, proposal) = (self.services, &self.store, &self.ask.proposal);
+        let services = self.services;
+        let store = &self.store;
+        let proposal = &self.ask.proposal;
         let deletes = Arc::new(StoredDeletes(store.clone()));
         let manifests = Arc::clone(&services.manifests);
         // Use a separate engine that can read the scratch files.
@@ -95,12 +97,14 @@ impl Job<'_> {
         let after = proposal.pinned_in(&engine, session(&self.after)?)?.with_inline_marts()?;
         let mut changed = redefined(&of_packs(&before, proposal)?);
         changed.extend(moved.iter().map(|name| (*name).to_owned()));
-        let (pinned, mut out) = (before.packs()?, Vec::new());
+        let pinned = before.packs()?;
+        let mut out = Vec::new();
         for candidate in proposal.packs.iter().map(|own| &own.pack) {
             let pinned = pinned.iter().find(|old| old.pack.name() == candidate.pack.name());
             let [old, new] = [pinned, Some(candidate)].map(comparable_marts);
             for name in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
-                let (old, new) = (pinned.zip(old.get(name)), new.get(name));
+                let old = pinned.zip(old.get(name));
+                let new = new.get(name);
                 if let Some(mart) = new.filter(|_| !changed.contains(name))
                     && (!after.is_required(candidate, mart)?
                         || !reads_any(&after, candidate, mart, &changed).await?)
@@ -143,8 +147,8 @@ fn compare_versions(
         None
     });
     out.rows = (was.as_ref().map(|(rows, _)| *rows), is.as_ref().map(|(rows, _)| *rows));
-    let (was, is) =
-        (was.map(|(_, c)| c).unwrap_or_default(), is.map(|(_, c)| c).unwrap_or_default());
+    let was = was.map(|(_, c)| c).unwrap_or_default();
+    let is = is.map(|(_, c)| c).unwrap_or_default();
     for (column, after) in &is {
         let before = was.iter().find(|(name, _)| name == column).map(|(_, n)| n.clone());
         out.columns.push(ColumnDiff { column: column.clone(), before, after: Some(after.clone()) });

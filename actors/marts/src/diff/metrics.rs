@@ -37,8 +37,10 @@ impl Job<'_> {
         after: &QuerySession,
         has_other_rows: bool,
     ) -> Result<Vec<MetricDiff>, Error> {
-        let (catalog, tenant) = (&self.services.catalog, self.ask.proposal.tenant);
-        let (old, new) = (before.definitions()?, after.definitions()?);
+        let catalog = &self.services.catalog;
+        let tenant = self.ask.proposal.tenant;
+        let old = before.definitions()?;
+        let new = after.definitions()?;
         if old == new && !has_other_rows {
             return Ok(Vec::new());
         }
@@ -54,7 +56,8 @@ impl Job<'_> {
                 .or_default()
                 .insert(format!("{}.{}", model.name, metric.name));
         }
-        let (plans, mut out) = (Plans::default(), Vec::new());
+        let plans = Plans::default();
+        let mut out = Vec::new();
         for (month, names) in wanted {
             let mut was = compute(&plans, before, &names, &month).await?;
             let mut is = compute(&plans, after, &names, &month).await?;
@@ -86,7 +89,8 @@ async fn compute(
     names: &BTreeSet<String>,
     month: &str,
 ) -> Result<BTreeMap<String, Result<Figure, String>>, Error> {
-    let (definitions, mut all) = (session.definitions()?, BTreeMap::new());
+    let definitions = session.definitions()?;
+    let mut all = BTreeMap::new();
     let models = figures::by_model(names.iter().filter(|name| definitions.metric(name).is_ok()));
     for (model, metrics) in models {
         match figures::compute(plans, session, &model, &metrics, month).await {

@@ -121,12 +121,15 @@ async fn compare(
     let Proposal { tenant, packs, .. } = &ask.proposal;
     let all = Vec::from_iter(packs.iter().flat_map(|own| own.pack.pack.entities()));
     let pinned = Pinned::now(services, *tenant, &all).await?;
-    let (before, after) = (Tables::default(), Tables::default());
+    let before = Tables::default();
+    let after = Tables::default();
     let mut job =
         Job { services, ask, progress_tx, store: scratch.overlay()?, pinned, before, after };
-    let (mut report, mut moved) = (Report::default(), BTreeSet::new());
+    let mut report = Report::default();
+    let mut moved = BTreeSet::new();
     for candidate in packs {
-        let (pack, entities) = (&candidate.pack.pack, candidate.pack.pack.entities());
+        let pack = &candidate.pack.pack;
+        let entities = candidate.pack.pack.entities();
         let hash = services.catalog.view().get::<PackPins>(&(*tenant, pack.name().to_owned()))?;
         let old = hash.as_ref().map(|hash| services.packs.pack(&services.catalog, hash));
         let versions = Versions { old: old.transpose()?, new: Arc::new(pack.clone()) };

@@ -62,15 +62,16 @@ impl RuleOutcomes {
     ) {
         add(&mut self.before, before, entity);
         add(&mut self.after, Some(after), entity);
-        let (old, new) =
-            (before.map(|o| marks(o, entity)).unwrap_or_default(), marks(after, entity));
+        let old = before.map(|o| marks(o, entity)).unwrap_or_default();
+        let new = marks(after, entity);
         let none = (String::new(), BTreeSet::new());
         let offsets: BTreeSet<i64> = old.keys().chain(new.keys()).copied().collect();
         for offset in offsets {
-            let ((old_key, old), (new_key, new)) =
-                (old.get(&offset).unwrap_or(&none), new.get(&offset).unwrap_or(&none));
+            let (old_key, old) = old.get(&offset).unwrap_or(&none);
+            let (new_key, new) = new.get(&offset).unwrap_or(&none);
             for mark in old.union(new) {
-                let (was, is) = (old.contains(mark), new.contains(mark));
+                let was = old.contains(mark);
+                let is = new.contains(mark);
                 let rule = self.rules.entry(mark.clone()).or_default();
                 rule.before += u64::from(was);
                 rule.after += u64::from(is);

@@ -124,8 +124,8 @@ impl Fields {
                 .entry(path.to_owned())
                 .or_insert_with(|| UnmappedField { first_seen: at, ..UnmappedField::default() });
             field.records += 1;
-            (field.first_seen, field.last_seen) =
-                (field.first_seen.min(at), field.last_seen.max(at));
+            field.first_seen = field.first_seen.min(at);
+            field.last_seen = field.last_seen.max(at);
             if !value.is_null() || field.example.is_empty() {
                 let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
                 field.example = shortened(&text, EXAMPLE);
@@ -149,8 +149,8 @@ impl Fields {
     /// Returns the columns that never had a value or have been absent for unexpectedly long.
     pub(super) fn missing(&self) -> Vec<Missing> {
         let missing = |(column, path, filled): &(String, String, Filled)| {
-            let (column, path) =
-                (column.strip_prefix(OF_RECORD).unwrap_or(column).to_owned(), path.clone());
+            let column = column.strip_prefix(OF_RECORD).unwrap_or(column).to_owned();
+            let path = path.clone();
             let Some((last, at)) = filled.last else {
                 return (self.records > 0).then_some(Missing {
                     column,

@@ -21,7 +21,9 @@ async fn drift_uses_recent_records_and_table_history() {
         w.run(connector, "orders").await;
     }
     let look = |limit| {
-        let (services, engine, tenant) = (w.services.clone(), w.engine(), w.tenant);
+        let services = w.services.clone();
+        let engine = w.engine();
+        let tenant = w.tenant;
         async move { drift(&services, &engine, tenant, None, limit).await.unwrap().pop().unwrap() }
     };
     let all = look(1_000).await;

@@ -39,7 +39,8 @@ pub(super) async fn read(
     query: &KeyedQuery,
     last: &GoldBuild,
 ) -> Result<Vec<Changed>, Fallback> {
-    let (scanned, mut changed) = (query.inputs(), Vec::new());
+    let scanned = query.inputs();
+    let mut changed = Vec::new();
     // Reading more changed rows than this would take longer than a full build.
     let max_rows =
         if cost::is_ignored() { u64::MAX } else { scanned.iter().map(|of| of.rows).sum() };
@@ -126,7 +127,8 @@ impl<'a> ChangedRows<'a> {
     /// Returns one of each row that was added more or less often than it was removed.
     fn net(self) -> Result<Vec<RecordBatch>, Fallback> {
         let has_all_columns = self.schema.fields().len() == self.scanned.columns.fields().len();
-        let (mut sums, mut hashed) = (HashMap::<u128, i64>::new(), Vec::new());
+        let mut sums = HashMap::<u128, i64>::new();
+        let mut hashed = Vec::new();
         for (batch, signs) in &self.batches {
             let own = match batch.num_columns() {
                 0 => vec![0; batch.num_rows()],
@@ -197,8 +199,8 @@ impl<'a> ChangedRows<'a> {
 
     /// Returns a moment at which the mart had the rows that the last build read.
     fn earlier(&self, before: &GoldInput, last: &GoldBuild) -> Result<Moment, Fallback> {
-        let (view, version) =
-            (self.job.services.catalog.view(), before.looked_up.max(last.snapshot));
+        let view = self.job.services.catalog.view();
+        let version = before.looked_up.max(last.snapshot);
         if view.cluster()?.is_none_or(|cluster| cluster.oldest_readable <= version) {
             return Ok(moment(last, version));
         }
@@ -240,7 +242,8 @@ impl<'a> ChangedRows<'a> {
         for file in &new {
             let twin =
                 old.iter().position(|other| is_same(other, file)).map(|at| old.swap_remove(at));
-            let (added, kept) = (self.live(Some(file)).await?, self.live(twin.as_ref()).await?);
+            let added = self.live(Some(file)).await?;
+            let kept = self.live(twin.as_ref()).await?;
             differences.extend([(file, &added - &kept, 1), (file, kept - added, -1)]);
         }
         for file in &old {
@@ -275,12 +278,14 @@ impl<'a> ChangedRows<'a> {
         if rows.is_empty() {
             return Ok(());
         }
-        let (names, mut skipped) = (self.names(), RoaringTreemap::new());
+        let names = self.names();
+        let mut skipped = RoaringTreemap::new();
         skipped.insert_range(0..file.file.rows);
         skipped -= rows;
         // A SQL table's file may have been written before a column was renamed.
         let stored = decode_schema(&self.table.name, &self.table.schema_ipc)?;
-        let (store, columns) = (&self.job.services.caching_store, projection(&names));
+        let store = &self.job.services.caching_store;
+        let columns = projection(&names);
         let mut batches =
             current_rows(store, &file.file, &skipped, columns.as_deref(), &stored).await?;
         while let Some(batch) = batches.try_next().await? {

@@ -51,7 +51,8 @@ pub(crate) async fn place(
     files: &[SilverFile],
     commit: &mut CommitGold,
 ) -> Result<Vec<String>, Error> {
-    let (date, is_kept) = (commit.build.date, keeps_rows(commit, last) && !files.is_empty());
+    let date = commit.build.date;
+    let is_kept = keeps_rows(commit, last) && !files.is_empty();
     let is_difference = commit.build.is_incremental() || is_kept;
     let Some(refresh) = commit.build.refresh.as_mut() else { return Ok(Vec::new()) };
     refresh.kept = None;
@@ -114,7 +115,9 @@ async fn copy(
     build: &GoldBuild,
     files: &[SilverFile],
 ) -> StorageResult<DataFile> {
-    let (store, tenant, id) = (&services.store, table.tenant_id, FileId::generate());
+    let store = &services.store;
+    let tenant = table.tenant_id;
+    let id = FileId::generate();
     let schema = decode_schema(&table.name, &table.schema_ipc)?;
     let date = Day::of_micros(i64::from(build.date) * DAY_US);
     let key = Key::Gold { tenant, mart: table.name.clone(), date, file: id };

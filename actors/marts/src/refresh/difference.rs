@@ -31,10 +31,11 @@ pub(super) struct Replaced<'a> {
 
 impl<'a> Replaced<'a> {
     pub async fn all(job: &Job<'_>, last: &'a Stored) -> StorageResult<Self> {
-        let (mut parts, mut rows) = (Vec::new(), Vec::new());
+        let mut parts = Vec::new();
+        let mut rows = Vec::new();
         for file in &last.files {
-            let (part, mut all) =
-                (Part::open(&job.services.caching_store, file).await?, RoaringTreemap::new());
+            let part = Part::open(&job.services.caching_store, file).await?;
+            let mut all = RoaringTreemap::new();
             all.insert_range(0..part.file.rows);
             rows.push(all - &part.deleted);
             parts.push(part);
@@ -50,10 +51,11 @@ impl<'a> Replaced<'a> {
     ) -> StorageResult<Self> {
         let mut replaced = Self::all(job, last).await?;
         for at in 0..replaced.parts.len() {
-            let (part, mut found) = (Part::whole(&replaced.parts[at].file), RoaringTreemap::new());
+            let part = Part::whole(&replaced.parts[at].file);
+            let mut found = RoaringTreemap::new();
             if keys.count() > 0 && keys.may_be_in(&part.file, columns) {
-                let (mut rows, mut first) =
-                    (part.read(&job.services.caching_store, Some(columns)).await?, 0);
+                let mut rows = part.read(&job.services.caching_store, Some(columns)).await?;
+                let mut first = 0;
                 while let Some(batch) = rows.try_next().await? {
                     let has_key = keys.contains(select(&batch, columns)?.columns())?;
                     found.extend(has_key.values().set_indices().map(|row| first + row as u64));
@@ -75,12 +77,13 @@ impl<'a> Replaced<'a> {
         let mut first = HashMap::with_capacity(self.count() as usize);
         let mut others = HashMap::<RowHash, Vec<Position>>::new();
         for part in 0..self.parts.len() {
-            let (file, rows) = (&self.parts[part].file, &self.rows[part]);
+            let file = &self.parts[part].file;
+            let rows = &self.rows[part];
             if rows.is_empty() {
                 continue;
             }
-            let (mut batches, mut rows) =
-                (rows_at(&job.services.caching_store, file, rows, None).await?, rows.iter());
+            let mut batches = rows_at(&job.services.caching_store, file, rows, None).await?;
+            let mut rows = rows.iter();
             while let Some(batch) = batches.try_next().await? {
                 let own = row_hashes(&columns, &conform(&batch, &columns.schema)?)?;
                 for (hash, row) in own.into_iter().zip(rows.by_ref()) {
@@ -186,7 +189,8 @@ impl<'a> Difference<'a> {
             // A mart with `by` may be too large to check in one pass.
             None => mart.by.is_empty(),
         };
-        let (grain, has_all_keys) = (sees_duplicates.then(Grain::default), key.is_none());
+        let grain = sees_duplicates.then(Grain::default);
+        let has_all_keys = key.is_none();
         Self {
             job,
             output,
@@ -210,7 +214,8 @@ impl<'a> Difference<'a> {
         if let Some(grain) = &mut self.grain {
             grain.take(self.job.mart, batch)?;
         }
-        let (mut rows, rewrites_all) = (self.output.stored_form(batch)?, self.rewrites_all());
+        let mut rows = self.output.stored_form(batch)?;
+        let rewrites_all = self.rewrites_all();
         if let Some(unmatched) = &mut self.unmatched {
             let is_new: BooleanArray = match unmatched.first.is_empty() {
                 true => vec![true; rows.num_rows()].into(),
@@ -231,9 +236,13 @@ impl<'a> Difference<'a> {
     pub async fn finish(self, refresh: Refresh) -> Result<CommitGold, Error> {
         let rewrites_all = self.rewrites_all();
         let Self { job, mut output, unmatched, is_one_file, grain, has_new_rows, .. } = self;
-        let (store, mart, tenant) = (&job.services.caching_store, job.mart, job.session.tenant());
+        let store = &job.services.caching_store;
+        let mart = job.mart;
+        let tenant = job.session.tenant();
         let is_checked = grain.map(|grain| grain.check(mart)).transpose()?.is_some();
-        let (mut parts, mut vectors, mut continued) = (Vec::new(), Vec::new(), None);
+        let mut parts = Vec::new();
+        let mut vectors = Vec::new();
+        let mut continued = None;
         if let Some(unmatched) = unmatched {
             let last = unmatched.last;
             if !has_new_rows && unmatched.first.is_empty() {

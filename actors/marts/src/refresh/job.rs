@@ -43,7 +43,8 @@ impl From<ArrowError> for Fallback {
 
 /// Returns the mart's query. That of a feature table omits the rows that have expired.
 fn retained_sql(services: &Services, task: &Task) -> Result<String, Error> {
-    let (mart, view) = (&task.mart, services.catalog.view());
+    let mart = &task.mart;
+    let view = services.catalog.view();
     let table =
         view.table_by_name(task.tenant, mart.layer, &mart.name)?.filter(|_| mart.is_features());
     Ok(match table.map(|table| view.expiry(table.id)).transpose()?.unwrap_or_default().before {
@@ -96,7 +97,8 @@ impl<'a> Job<'a> {
     ) -> Result<Option<Self>, Error> {
         let refresh = build.refresh.as_ref().filter(|_| build.pack == task.pack.pack.hash());
         let Some(refresh) = refresh else { return Ok(None) };
-        let (snapshot, now) = (build.snapshot, refresh.now);
+        let snapshot = build.snapshot;
+        let now = refresh.now;
         // One partition needs the least memory.
         let request = SessionRequest {
             version: Some(snapshot),

@@ -29,7 +29,8 @@ pub(super) async fn columns(job: &Job<'_>, last: &Stored) -> Result<SchemaRef, F
     if job.mart.is_in_project {
         return Ok(job.session.schema(&job.planned).await?);
     }
-    let (stored, mut fields) = (stored_columns(last)?, Vec::new());
+    let stored = stored_columns(last)?;
+    let mut fields = Vec::new();
     for name in job.planned.column_names() {
         fields.push(stored.field_with_name(&name)?.clone());
     }
@@ -50,9 +51,11 @@ pub(super) async fn find<'a>(
     changed: &[Changed],
     last: &'a Stored,
 ) -> Result<Affected<'a>, Fallback> {
-    let (mart, stored) = (job.mart, stored_columns(last)?);
+    let mart = job.mart;
+    let stored = stored_columns(last)?;
     let grain = if mart.grain.is_empty() { job.planned.column_names() } else { mart.grain.clone() };
-    let (mut tried, mut reason) = (Vec::new(), None);
+    let mut tried = Vec::new();
+    let mut reason = None;
     for (choice, names) in
         [(Choice::All, &mart.by), (Choice::Direct, &grain), (Choice::Linked, &grain)]
     {

@@ -63,7 +63,9 @@ pub(super) struct Output<'a> {
 impl<'a> Output<'a> {
     /// Opens a file for a query with these columns.
     pub async fn new(job: &'a Job<'a>, query: &SchemaRef) -> Result<Self, Error> {
-        let (services, tenant, mart) = (job.services, job.session.tenant(), job.mart);
+        let services = job.services;
+        let tenant = job.session.tenant();
+        let mart = job.mart;
         let table = job.table()?;
         let wanted = keep_numeric_types(table.as_ref(), columns(mart, query)?)?;
         let wanted = with_sql_types(job, table.as_ref(), wanted)?;
@@ -72,7 +74,8 @@ impl<'a> Output<'a> {
             places::require_room(job, table, &wanted).await?;
         }
         let schema = decode_schema(&spec.name, &spec.schema_ipc)?;
-        let (file, name) = (FileId::generate(), mart.name.clone());
+        let file = FileId::generate();
+        let name = mart.name.clone();
         let key = match mart.layer {
             Layer::Platinum => Key::Platinum {
                 tenant,

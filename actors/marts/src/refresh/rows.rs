@@ -38,14 +38,17 @@ pub(crate) async fn compute(job: &Job<'_>, start: Start<'_>) -> Result<CommitGol
             Err(Fallback(reason)) => all_keys(job, Some(last), &reason).boxed().await,
         },
     };
-    let (tenant, mart) = (job.session.catalog_name().to_owned(), job.mart.name.clone());
+    let tenant = job.session.catalog_name().to_owned();
+    let mart = job.mart.name.clone();
     ::metrics::counter!("lakewright_mart_rows_scanned_total", "tenant" => tenant, "mart" => mart)
         .increment(job.keyed.as_ref().map_or(0, KeyedQuery::rows_scanned));
     commit
 }
 
 async fn all_keys(job: &Job<'_>, last: Option<&Stored>, reason: &str) -> Result<CommitGold, Error> {
-    let (session, mart, begun) = (&job.session, job.mart, Instant::now());
+    let session = &job.session;
+    let mart = job.mart;
+    let begun = Instant::now();
     // The query starts while the stored rows are read.
     let result = job.run(job.planned.clone()).await?;
     let (schema, mut rows) = match &mart.clustering {

@@ -186,7 +186,8 @@ fn cast_lossless(column: &ArrayRef, field: &Field) -> Result<ArrayRef, Error> {
         Error::new(ErrorCode::Internal, format!("column {} of the mart: {e}", field.name()))
     };
     let values = cast(column, field.data_type()).map_err(failed)?;
-    let (name, is) = (field.name(), field.data_type());
+    let name = field.name();
+    let is = field.data_type();
     let unrepresentable = |lost: &dyn std::fmt::Display| {
         let message = format!(
             "mart column {name} has type {is}, which cannot represent {lost}; give the column \

@@ -63,7 +63,8 @@ pub(crate) fn due(builds: &[Option<&GoldBuild>], today: u32) -> Vec<usize> {
         }
     }
     waiting.sort_unstable();
-    let (mut spent, mut due) = (0_i64, Vec::new());
+    let mut spent = 0_i64;
+    let mut due = Vec::new();
     for (turn, (is_waiting, _, at, cost)) in waiting.into_iter().enumerate() {
         spent = spent.saturating_add(cost);
         if is_waiting && (turn == 0 || spent <= BUDGET_US) {
@@ -75,7 +76,8 @@ pub(crate) fn due(builds: &[Option<&GoldBuild>], today: u32) -> Vec<usize> {
 
 /// Passes the state of the rotation from a mart's last build to its next.
 pub(crate) fn note(build: &mut GoldBuild, last: Option<&GoldBuild>, verified: Verified) {
-    let (date, changed_keys) = (build.date, build.changed_keys());
+    let date = build.date;
+    let changed_keys = build.changed_keys();
     let Some(refresh) = &mut build.refresh else { return };
     let last = last.and_then(|last| last.refresh.as_deref());
     let was_unverified = last.is_some_and(|last| last.is_unverified) && verified != Verified::Equal;

@@ -19,7 +19,8 @@ async fn hashes(index: &Index) -> Result<HashMap<String, String>, Error> {
     let all = search_chunks();
     let place = |name: &str| all.index_of(name).map_err(chunk_error);
     let columns = all.project(&[place("_source_key")?, place("hash")?]).map_err(chunk_error)?;
-    let (columns, mut known) = (Arc::new(columns), HashMap::new());
+    let columns = Arc::new(columns);
+    let mut known = HashMap::new();
     for segment in 0..index.sizes().len() {
         let chunks = index.chunks(segment, false, &columns).await?;
         let [keys, hashes] = [0, 1].map(|at| chunks.column(at).as_string::<i32>());
@@ -39,12 +40,14 @@ impl Build<'_> {
         before: &Index,
     ) -> Result<(), Error> {
         let sql = texts_query(&session.indexed_rows(self.index)?, None);
-        let (mut known, mut seen) = (hashes(before).await?, HashSet::new());
+        let mut known = hashes(before).await?;
+        let mut seen = HashSet::new();
         let mut batches = session.run(session.plan(&sql).await?).await?;
         while let Some(batch) = batches.try_next().await? {
             let [scopes, keys, texts, hashes] = texts_of(&batch)?;
             for at in 0..batch.num_rows() {
-                let (row, hash) = ((scopes.value(at), keys.value(at)), hashes.value(at));
+                let row = (scopes.value(at), keys.value(at));
+                let hash = hashes.value(at);
                 if !seen.insert(row_id(row.0, row.1)) {
                     return Err(invalid(format!(
                         "several rows of {} have the same {}; `key` must identify a row",

@@ -69,8 +69,11 @@ async fn build(
 #[tokio::test]
 async fn build_from_before_an_erasure_is_not_renewed() {
     let lake = Lake::new().await;
-    let (tenant, engine) = (lake.stream("acme").await.tenant, lake.engine());
-    let (services, mart, now) = (&lake.services, mart("SELECT 1 AS k"), now_us());
+    let tenant = lake.stream("acme").await.tenant;
+    let engine = lake.engine();
+    let services = &lake.services;
+    let mart = mart("SELECT 1 AS k");
+    let now = now_us();
     let is_renewed = async || {
         let inputs_known = KnownInputs { are_unchanged: true, ..KnownInputs::default() };
         let task = Task { is_repeatable: true, inputs_known, ..task(&engine, tenant, &mart, now) };
@@ -150,8 +153,10 @@ async fn build_falls_back_to_one_partition_when_out_of_memory() {
 #[tokio::test]
 async fn build_locks_its_table_and_yields_to_a_newer_build() {
     let lake = Lake::new().await;
-    let (tenant, engine) = (lake.stream("acme").await.tenant, lake.engine());
-    let (services, mart) = (&lake.services, mart("SELECT 1 AS k"));
+    let tenant = lake.stream("acme").await.tenant;
+    let engine = lake.engine();
+    let services = &lake.services;
+    let mart = mart("SELECT 1 AS k");
     let built = || build(services, &engine, tenant, &mart, now_us()).boxed();
     built().await.unwrap();
     let older = last(&services.catalog.view(), tenant, &mart).unwrap().unwrap();
@@ -182,8 +187,12 @@ async fn build_locks_its_table_and_yields_to_a_newer_build() {
 #[tokio::test]
 async fn build_is_rejected_if_another_replaced_the_file_that_it_would_keep() {
     let lake = Lake::new().await;
-    let (stream, engine, services) = (lake.stream("acme").await, lake.engine(), &lake.services);
-    let (tenant, now, own) = (stream.tenant, now_us(), mart("SELECT 1::bigint AS k"));
+    let stream = lake.stream("acme").await;
+    let engine = lake.engine();
+    let services = &lake.services;
+    let tenant = stream.tenant;
+    let now = now_us();
+    let own = mart("SELECT 1::bigint AS k");
     build(services, &engine, tenant, &own, now).await.unwrap();
     let late = prepare(services, &engine, &task(&engine, tenant, &own, now)).await.unwrap();
     assert!(late.is_unchanged);
@@ -275,13 +284,17 @@ async fn stored_quotients_keep_their_types() {
 #[tokio::test]
 async fn daily_verification_reports_and_replaces_wrong_rows() {
     let lake = Lake::new().await;
-    let (stream, engine, services) = (lake.stream("acme").await, lake.engine(), &lake.services);
-    let (tenant, now) = (stream.tenant, now_us());
+    let stream = lake.stream("acme").await;
+    let engine = lake.engine();
+    let services = &lake.services;
+    let tenant = stream.tenant;
+    let now = now_us();
     let keyed = |n: u32| Mart {
         by: vec!["k".into()],
         ..mart(&format!("SELECT 1 AS k, 10 AS n UNION ALL SELECT 2, {n}"))
     };
-    let (right, wrong) = (keyed(20), keyed(21));
+    let right = keyed(20);
+    let wrong = keyed(21);
     let latest = || last(&services.catalog.view(), tenant, &right).unwrap().unwrap();
     build(services, &engine, tenant, &right, now - DAY_US).await.unwrap();
     let refresh = *latest().refresh.unwrap();
@@ -311,8 +324,10 @@ async fn daily_verification_reports_and_replaces_wrong_rows() {
 #[tokio::test]
 async fn unkeyed_mart_that_stored_only_changes_keeps_them_when_its_day_ends() {
     let lake = Lake::new().await;
-    let (stream, services) = (lake.stream("acme").await, &lake.services);
-    let (tenant, now) = (stream.tenant, now_us());
+    let stream = lake.stream("acme").await;
+    let services = &lake.services;
+    let tenant = stream.tenant;
+    let now = now_us();
     let engine = lake.engine();
     // The rows depend on the hour, so the first day must be repeated at its own time.
     let sql = "SELECT k, CASE WHEN k = 1 THEN extract(hour FROM now())::bigint ELSE 1 END AS n \

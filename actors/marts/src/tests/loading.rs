@@ -11,8 +11,8 @@ use crate::testing::lake::{Lake, Stream};
 #[tokio::test]
 async fn load_is_active_until_its_commits_are_merged() {
     let lake = Lake::new().await;
-    let (mut load, mut endless) =
-        (lake.stream_of("acme", RunMode::Batch).await, lake.stream("globex").await);
+    let mut load = lake.stream_of("acme", RunMode::Batch).await;
+    let mut endless = lake.stream("globex").await;
     let is_loading = |s: &Stream| {
         loading(&lake.services.catalog.view(), s.tenant, [s.silver].into_iter()).unwrap()
     };
@@ -20,7 +20,8 @@ async fn load_is_active_until_its_commits_are_merged() {
     lake.commit(&mut load, 3, now_us()).await;
     lake.commit(&mut endless, 3, now_us()).await;
     assert_eq!((is_loading(&load), is_loading(&endless)), (true, false));
-    let (tenant, run) = (load.tenant, load.run);
+    let tenant = load.tenant;
+    let run = load.run;
     lake.propose(Command::FinishRun {
         tenant,
         run,

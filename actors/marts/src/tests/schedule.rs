@@ -64,7 +64,8 @@ fn round(marts: &[(u64, &[usize])]) -> Round {
 }
 
 fn built(round: &mut Round, at: usize, took_us: i64) {
-    let (inputs, pack) = (round.inputs(at), round.nodes[at].pack.pack.hash().to_owned());
+    let inputs = round.inputs(at);
+    let pack = round.nodes[at].pack.pack.hash().to_owned();
     let node = &mut round.nodes[at];
     node.output.as_mut().unwrap().looked_up += 1;
     node.last = Some(GoldBuild {
@@ -153,7 +154,8 @@ fn an_upstream_mart_keeps_its_pause_while_its_reader_is_deferred() {
 
 #[test]
 fn builds_pause_only_while_changes_continue() {
-    let (mut round, mut pace) = (round(&[(1, &[])]), Pace::default());
+    let mut round = round(&[(1, &[])]);
+    let mut pace = Pace::default();
     let pauses = [0, 0, 0, 0, 300, 0].map(|quiet_seconds: i64| {
         built(&mut round, 0, 30 * S);
         round.now += quiet_seconds * S;
@@ -192,7 +194,8 @@ fn a_mart_with_a_short_debounce_follows_a_change_after_a_quiet_second_at_once() 
 
 #[test]
 fn marts_are_verified_in_turn_within_a_budget() {
-    let (round, today) = (round(&[(1, &[])]), day(T) + 1);
+    let round = round(&[(1, &[])]);
+    let today = day(T) + 1;
     let build = |verified_on, is_unverified| GoldBuild {
         refresh: Some(Box::new(Refresh { verified_on, is_unverified, ..Refresh::default() })),
         ..round.nodes[0].last.clone().unwrap()

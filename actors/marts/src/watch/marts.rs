@@ -71,7 +71,8 @@ impl Builder {
         let short = round.nodes.iter().filter(|node| node.last.is_some());
         let short: Vec<String> = short.map(Node::name).collect();
         let mut checked = round.snapshot;
-        let (tenant, done) = (round.tenant, Notify::new());
+        let tenant = round.tenant;
+        let done = Notify::new();
         let build = async {
             let outcomes = round.build_all(&self.services, &self.engine, steps, busy).await;
             done.notify_one();
@@ -79,8 +80,8 @@ impl Builder {
         };
         let others = async {
             while tokio::time::timeout(DURING_BUILDS, done.notified()).await.is_err() {
-                let (version, busy) =
-                    (self.engine.version().unwrap_or(checked), busy.borrow().clone());
+                let version = self.engine.version().unwrap_or(checked);
+                let busy = busy.borrow().clone();
                 let free = short.iter().filter(|name| !busy.contains(name));
                 let next =
                     free.map(|name| jobs.get(name).and_then(|job| job.next)).collect::<Vec<_>>();

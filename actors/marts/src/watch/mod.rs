@@ -156,7 +156,8 @@ impl Builder {
             }
             JobKind::Restatements => {
                 let kept = marts.entry(String::new()).or_default();
-                let (services, engine) = (&self.services, &self.engine);
+                let services = &self.services;
+                let engine = &self.engine;
                 kept.next =
                     crate::closing::explain_next(services, engine, tenant, kept.next, self.clock)
                         .await;
@@ -228,7 +229,9 @@ impl Builder {
         product: &Product,
         kept: &mut JobState,
     ) {
-        let (services, engine, now) = (&self.services, &self.engine, (self.clock)());
+        let services = &self.services;
+        let engine = &self.engine;
+        let now = (self.clock)();
         if let Some(pause) = kept.pace.failure.as_ref().map(Failure::pause).filter(|at| *at > now) {
             kept.next = Some(pause);
             return;

@@ -65,7 +65,8 @@ impl Side {
         while self.line().is_some_and(|next| next < line) {
             self.advance().await?;
         }
-        let (mut value, mut counted) = (Value::default(), vec![false; term.parts.len()]);
+        let mut value = Value::default();
+        let mut counted = vec![false; term.parts.len()];
         while self.line() == Some(line) {
             let row = self.advance().await?;
             let mut contributes = false;
@@ -110,7 +111,8 @@ pub(super) async fn compare(
     loop {
         let line = before.line().into_iter().chain(after.line()).min().map(str::to_owned);
         let Some(line) = line else { break };
-        let (mut old, mut new) = (before.take(&line, term).await?, after.take(&line, term).await?);
+        let mut old = before.take(&line, term).await?;
+        let mut new = after.take(&line, term).await?;
         totals = [sum(&totals[0], &old.or_zero()), sum(&totals[1], &new.or_zero())];
         let [has_left, has_arrived] = moves.map(|m| m.at(&text::tuple(&line))).unwrap_or_default();
         if has_left {

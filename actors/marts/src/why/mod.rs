@@ -188,7 +188,8 @@ impl Period {
         since: i64,
         until: i64,
     ) -> Result<Self, Error> {
-        let (before, after) = (session.known_at(since)?, session.known_at(until)?);
+        let before = session.known_at(since)?;
+        let after = session.known_at(until)?;
         if since > until {
             let message = "--since must not be later than --until, which defaults to now";
             return Err(Error::new(ErrorCode::InvalidArgument, message));

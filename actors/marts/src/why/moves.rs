@@ -44,7 +44,8 @@ pub(super) async fn find(
     period: &Period,
     tables: &BTreeSet<String>,
 ) -> Result<BTreeMap<String, Moves>, Error> {
-    let (packs, mut found) = (period.changes.packs()?, BTreeMap::new());
+    let packs = period.changes.packs()?;
+    let mut found = BTreeMap::new();
     for table in tables {
         let pack = packs.iter().find(|p| p.pack.entities().iter().any(|e| e.table() == table));
         let stored = pack.and_then(|pack| Stored::new(pack.files.clone(), table, None).ok());
@@ -78,8 +79,9 @@ async fn in_table(period: &Period, table: &str, columns: &[String]) -> Result<Mo
         quote::identifier(&format!("{table}__changes"))
     );
     let mut rows = text::query(&period.changes, &sql).await?;
-    let (mut moves, mut content, mut positions) =
-        (Moves::default(), None, [Vec::new(), Vec::new()]);
+    let mut moves = Moves::default();
+    let mut content = None;
+    let mut positions = [Vec::new(), Vec::new()];
     while let Some(mut row) = rows.try_next().await? {
         if row[2] != content {
             content = row[2].take();

@@ -47,7 +47,8 @@ pub(super) async fn add_changed(
         if has_arrived {
             // Another row took the position, so only the end of the old one is a change.
             row.swap(2, 8);
-            (row[4], row[5]) = (None, Some(Cause::Deletion.name().to_owned()));
+            row[4] = None;
+            row[5] = Some(Cause::Deletion.name().to_owned());
         }
         let cause = Cause::ALL.into_iter().find(|cause| row[5].as_deref() == Some(cause.name()));
         let cause =
@@ -116,7 +117,8 @@ fn add(line: &mut Line, record: Record) {
     records.push(record);
     records.sort_by(|a, b| (b.rank, &a.key, &b.address).cmp(&(a.rank, &b.key, &a.address)));
     let class = |r: &Record| (r.rank.0, r.cause.is_some());
-    let (best, mut seen) = (class(&records[0]), HashMap::new());
+    let best = class(&records[0]);
+    let mut seen = HashMap::new();
     records.retain(|r| {
         let keys: &mut BTreeSet<_> = seen.entry(r.table.clone()).or_default();
         class(r) == best

@@ -136,7 +136,8 @@ impl<'a> Subject<'a> {
 
     /// Returns the query for the total of a metric.
     pub(super) fn total_sql(&self, metric: &str) -> String {
-        let (metric, model) = (quote::identifier(metric), quote::identifier(&self.model.name));
+        let metric = quote::identifier(metric);
+        let model = quote::identifier(&self.model.name);
         format!("SELECT MEASURE({metric}) FROM metrics.{model} {}", self.filter)
     }
 

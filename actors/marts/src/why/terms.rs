@@ -109,7 +109,8 @@ fn linear(formula: &Formula) -> Option<Term> {
         (Some(_), ..) => Some(linear(right)?.times(&sign)),
         (.., Some(_)) => linear(left),
         _ => {
-            let (mut left, right) = (linear(left)?, linear(right)?.times(&sign));
+            let mut left = linear(left)?;
+            let right = linear(right)?.times(&sign);
             let is_alike = left.unit == right.unit && left.model() == right.model();
             left.parts.extend(right.parts);
             is_alike.then_some(left)

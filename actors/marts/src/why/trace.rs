@@ -151,7 +151,8 @@ impl Tracer<'_> {
 
     /// Selects the rows behind the largest unexplained lines, as `explain cell` finds them.
     async fn follow_plan(&mut self) -> Result<(), Error> {
-        let (period, subject) = (self.period, self.subject);
+        let period = self.period;
+        let subject = self.subject;
         let mut open: Vec<usize> = (0..self.lines.len()).collect();
         open.retain(|i| {
             let line = &self.lines[*i];

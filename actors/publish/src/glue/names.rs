@@ -62,9 +62,11 @@ mod tests {
 
     #[test]
     fn names_fit_redshift() {
-        let (prefix, slug) = ("p".repeat(MAX_PREFIX_BYTES), format!("{}a", "a-".repeat(31)));
+        let prefix = "p".repeat(MAX_PREFIX_BYTES);
+        let slug = format!("{}a", "a-".repeat(31));
         assert!(database(&prefix, &slug, Layer::Platinum).len() <= MAX_NAME_BYTES);
-        let (long, longer) = (table(&"表".repeat(60)), table(&"表".repeat(61)));
+        let long = table(&"表".repeat(60));
+        let longer = table(&"表".repeat(61));
         assert!(long.len() <= MAX_NAME_BYTES && long != longer);
         assert_ne!(table("a.b"), table("a-b"));
         assert_eq!(table("deal__changes"), "deal__changes");

@@ -18,7 +18,9 @@ pub(super) async fn switch_off(
     table: &Value,
     is_new: bool,
 ) -> Result<Vec<&'static str>, Error> {
-    let (catalog, database, name) = (&table["CatalogId"], &table["DatabaseName"], &table["Name"]);
+    let catalog = &table["CatalogId"];
+    let database = &table["DatabaseName"];
+    let name = &table["Name"];
     let entries = TYPES.map(|kind| {
         json!({ "catalogId": catalog, "databaseName": database, "tableName": name, "type": kind })
     });

@@ -58,7 +58,8 @@ impl Glue {
 
     /// Returns a table's place in Glue, unless a copy of the lake must leave Glue alone.
     fn entry(&self, slug: &str, name: &TableName) -> Result<Option<Entry>, Error> {
-        let (view, cluster) = (self.services.catalog.view(), &self.services.cluster);
+        let view = self.services.catalog.view();
+        let cluster = &self.services.cluster;
         if view.site()?.pauses(&Integration::Glue) {
             return Ok(None);
         }

@@ -40,7 +40,8 @@ pub(super) async fn events(
     fact: &BuildFact,
     at: i64,
 ) -> Result<Vec<Value>, Error> {
-    let (layer, name) = (fact.table.layer, fact.table.name.as_str());
+    let layer = fact.table.layer;
+    let name = fact.table.name.as_str();
     let pack = match &fact.lineage {
         Some(key) => context.engine.lineage(key)?,
         None => context.engine.pack(fact.table.pack.as_deref().unwrap_or_default())?,

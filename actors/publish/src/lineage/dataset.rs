@@ -88,13 +88,15 @@ impl<'a> Context<'a> {
     /// Describes a table. One that does not exist has only a name.
     pub fn dataset(&self, layer: Layer, name: &str) -> Result<Value, Error> {
         let mut dataset = json!({ "namespace": self.namespace, "name": name_of(layer, name) });
-        let (name, slug) = (stored_table(layer, name), self.session.catalog_name());
+        let name = stored_table(layer, name);
+        let slug = self.session.catalog_name();
         let table =
             self.services.catalog.view().table_by_name(self.session.tenant(), layer, name)?;
         if table.is_none() {
             return Ok(dataset);
         }
-        let (facets, schema) = (&mut dataset["facets"], self.session.table_schema(layer, name)?);
+        let facets = &mut dataset["facets"];
+        let schema = self.session.table_schema(layer, name)?;
         Facet::SCHEMA.add(facets, schema_facet(&schema));
         Facet::STORAGE.add(facets, json!({ "storageLayer": "iceberg", "fileFormat": "parquet" }));
         let lake = self.services.store.to_string();

@@ -94,8 +94,10 @@ impl LineageJob {
         tenant: TenantId,
         reports: &mut Reports,
     ) -> Result<Vec<LineageFact>, Error> {
-        let (view, now) = (self.services.catalog.view(), cluster_us());
-        let (before, mut due) = (std::mem::take(reports), Vec::new());
+        let view = self.services.catalog.view();
+        let now = cluster_us();
+        let before = std::mem::take(reports);
+        let mut due = Vec::new();
         for (_, id) in view.scan::<OpenRuns>(&tenant)? {
             let Some(mut run) = view.get::<Runs>(&(tenant, id))? else { continue };
             let mut at =
@@ -171,8 +173,8 @@ impl LineageJob {
     }
 
     async fn events(&self, tenant: TenantId, queued: &LineageEvent) -> Result<Vec<Value>, Error> {
-        let (context, at) =
-            (Context::new(&self.services, &self.engine, tenant, self.glue.as_deref())?, queued.at);
+        let context = Context::new(&self.services, &self.engine, tenant, self.glue.as_deref())?;
+        let at = queued.at;
         match &queued.fact {
             LineageFact::Run(fact) => runs::events(&context, fact, at).await,
             LineageFact::Build(fact) => builds::events(&context, fact, at).await,

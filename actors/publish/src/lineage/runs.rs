@@ -56,7 +56,8 @@ fn event_of(context: &Context<'_>, run: &Run, job: &str, id: Uuid, kind: &str) -
 }
 
 fn ingest(context: &Context<'_>, fact: &RunFact, has_counts: bool) -> Result<Event, Error> {
-    let (run, stream) = (&fact.run, format!("{}.{}", fact.connector, fact.run.entity));
+    let run = &fact.run;
+    let stream = format!("{}.{}", fact.connector, fact.run.entity);
     if run.replay_of.is_some() {
         // The records of a replay are in Bronze already.
         return Ok(event_of(context, run, &format!("replay.{stream}"), run.id.0, "REPLAY"));
@@ -85,14 +86,16 @@ async fn merge(
 ) -> Result<Event, Error> {
     let job = format!("merge.{}", table.name);
     let mut event = event_of(context, run, &job, Uuid::new_v5(&run.id.0, job.as_bytes()), "MERGE");
-    let (mut input, mut output) = (context.version(bronze)?, context.version(table)?);
+    let mut input = context.version(bronze)?;
+    let mut output = context.version(table)?;
     let pack = context.engine.pack(table.pack.as_deref().unwrap_or_default())?;
     let entity =
         pack.as_ref().and_then(|p| p.pack.entities().iter().find(|e| e.table() == table.name));
     if let Some(entity) = entity {
         let ledger = run.ledger.get(entity.name()).copied().unwrap_or_default();
         if has_counts {
-            let (read, merged) = (ledger.checked.total(), ledger.outcomes);
+            let read = ledger.checked.total();
+            let merged = ledger.outcomes;
             Facet::READ.add(&mut input["inputFacets"], json!({ "rowCount": read }));
             Facet::METRICS
                 .add(&mut input["inputFacets"], json!({ "rowCount": read, "columnMetrics": {} }));

@@ -62,9 +62,11 @@ impl TenantJob for PublishJob {
 
     #[boxed]
     async fn run(&self, tenant: TenantId, tried: &mut Self::State) -> Result<Option<i64>, Error> {
-        let (now, interval) = (cluster_us(), self.0.options.interval);
+        let now = cluster_us();
+        let interval = self.0.options.interval;
         tried.retain(|_, at| (*at..after(*at, interval)).contains(&now));
-        let (mut next, mut started) = (Vec::new(), Vec::new());
+        let mut next = Vec::new();
+        let mut started = Vec::new();
         for (name, due) in self.agenda(tenant, now)? {
             let key = (name.tenant_id, name.qualified());
             let due = tried.get(&key).map_or(due, |at| due.max(after(*at, interval)));

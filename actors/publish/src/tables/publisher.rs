@@ -88,7 +88,8 @@ impl Publisher {
         tenant: TenantId,
         work: impl Future<Output = Result<(), Error>> + Send + 'static,
     ) -> futures::future::BoxFuture<'static, Result<(), Error>> {
-        let (pools, stop) = (&self.services.work, self.services.stop_fetching.clone());
+        let pools = &self.services.work;
+        let stop = self.services.stop_fetching.clone();
         let work = pools.clone().of_tenant(tenant, Box::pin(work));
         let task = pools.spawn(async move {
             let stopping = || Err(Error::new(ErrorCode::Unavailable, "the node is stopping"));

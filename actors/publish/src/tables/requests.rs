@@ -40,7 +40,8 @@ impl Publisher {
     /// Returns a table's metadata, publishing it first if that is due.
     async fn publish_and_load(self: &Arc<Self>, name: &TableName) -> Result<Published, Error> {
         let read = || -> Result<_, Error> { self.target(name)?.ok_or_else(|| not_found(name)) };
-        let (target, interval) = (read()?, self.options.interval);
+        let target = read()?;
+        let interval = self.options.interval;
         if self.usable(&target).is_some() {
             let is_due = self.write_due(&target, interval).is_some_and(|at| at <= cluster_us());
             if is_due && target.error().is_none() {
@@ -93,7 +94,9 @@ impl Publisher {
     async fn request(self: &Arc<Self>, name: &TableName, interval: Duration) -> Result<(), Error> {
         self.check_enabled()?;
         let guard = self.lock_of(name).lock_owned().await;
-        let (this, tenant, name) = (Arc::clone(self), name.tenant_id, name.clone());
+        let this = Arc::clone(self);
+        let tenant = name.tenant_id;
+        let name = name.clone();
         let work = async move {
             let _guard = guard;
             this.update(&name, interval).await
@@ -113,7 +116,8 @@ impl Publisher {
             Box::pin(self.withdraw(&old)).await?;
         }
         for target in tables {
-            let (name, store) = (&target.name, &self.services.store);
+            let name = &target.name;
+            let store = &self.services.store;
             let _guard = self.lock_of(name).lock_owned().await;
             let is_wanted = self.is_wanted(&target);
             let is_published = is_wanted && Box::pin(self.commit(name, true)).await.is_ok();

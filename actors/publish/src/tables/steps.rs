@@ -70,7 +70,8 @@ impl Publisher {
     }
 
     async fn try_update(&self, name: &TableName, interval: Duration) -> Result<(), Error> {
-        let (record, target) = (self.record(name)?, self.target(name)?);
+        let record = self.record(name)?;
+        let target = self.target(name)?;
         if let Some(old) = record {
             let is_dropped = target.as_ref().is_none_or(|t| t.table.id != old.table);
             if is_dropped || old.current.is_none() && !self.options.enabled {
@@ -142,7 +143,8 @@ impl Publisher {
         let last = target.metadata().map_or(0, |metadata| metadata.published_at);
         let now = cluster_us();
         let now = if last - now <= MAX_SKEW_US { now.max(last) } else { now };
-        let (store, incarnation) = (&services.caching_store, services.cluster.incarnation);
+        let store = &services.caching_store;
+        let incarnation = services.cluster.incarnation;
         let mut snapshot =
             snapshot.with_folded(store.inner().as_ref(), &services.manifests).await?;
         if is_newest_day {
@@ -240,7 +242,8 @@ impl Publisher {
 
     /// Deletes the objects that only expired snapshots use.
     pub(super) async fn clean(&self, name: &TableName) -> Result<(), Error> {
-        let (now, store) = (cluster_us(), &self.services.store);
+        let now = cluster_us();
+        let store = &self.services.store;
         let Some(p) = self.record(name)? else { return Ok(()) };
         let oldest = p.oldest_pin(now).map_or(0, |pin| pin.version);
         if oldest <= p.cleaned || self.services.catalog.view().holds_objects(now)? {
@@ -283,7 +286,8 @@ impl Publisher {
 
     async fn note_failure(&self, name: &TableName, error: &Error) -> Result<(), Error> {
         let message: String = error.message.chars().take(MAX_MESSAGE).collect();
-        let (shown, known) = (name.qualified(), self.record(name)?);
+        let shown = name.qualified();
+        let known = self.record(name)?;
         let failure = known.as_ref().and_then(|p| p.failure.as_ref());
         let is_overdue =
             failure.is_some_and(|f| !f.alerted && cluster_us() - f.since >= ALERT_AFTER_US);

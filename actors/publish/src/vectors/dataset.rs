@@ -64,7 +64,8 @@ impl Dataset {
         model: &str,
     ) -> Result<Self, Error> {
         let root = format!("{}/version={model}/{FOLDER}", platinum_root(tenant, index));
-        let (mut listing, mut objects) = (lake.list(&root), BTreeMap::new());
+        let mut listing = lake.list(&root);
+        let mut objects = BTreeMap::new();
         while let Some(object) = listing.try_next().await? {
             let key = object.location.as_ref().get(root.len() + 1..).unwrap_or_default();
             objects.insert(key.to_owned(), object.last_modified.timestamp_micros());

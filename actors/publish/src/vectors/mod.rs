@@ -149,7 +149,8 @@ pub async fn purge(services: &Services, tenant: TenantId) -> Result<u64, Error> 
 impl LancePublisher {
     /// Returns the indexes to publish. An index that no pinned pack defines is not updated any more.
     fn wanted(&self, tenant: TenantId) -> Result<BTreeMap<String, Wanted>, Error> {
-        let (packs, mut wanted) = (self.engine.packs(tenant)?, BTreeMap::new());
+        let packs = self.engine.packs(tenant)?;
+        let mut wanted = BTreeMap::new();
         let view = self.services.catalog.view();
         let table = |name: &str| view.table_by_name(tenant, Layer::Platinum, name);
         let indexes = packs.iter().flat_map(|pinned| pinned.pack.search());
@@ -181,7 +182,8 @@ impl LancePublisher {
     #[boxed]
     pub async fn list(&self, tenant: TenantId) -> Result<Vec<Publication>, Error> {
         let _held = lock(&self.services, tenant).await;
-        let (all, mut found) = (Dataset::all(&self.services.store, tenant).await?, Vec::new());
+        let all = Dataset::all(&self.services.store, tenant).await?;
+        let mut found = Vec::new();
         for (index, wanted) in self.wanted(tenant)? {
             let Some((dataset, receipt)) = newest(&all, &index).await? else { continue };
             let (version, at) = dataset.latest().unwrap_or_default();
@@ -209,7 +211,8 @@ impl LancePublisher {
         let _held = lock(services, tenant).await;
         self.check_store().await?;
         let generation = services.catalog.view().erasure_generation(&tenant)?;
-        let (all, wanted) = (Dataset::all(&services.store, tenant).await?, self.wanted(tenant)?);
+        let all = Dataset::all(&services.store, tenant).await?;
+        let wanted = self.wanted(tenant)?;
         for dataset in &all {
             if !wanted.contains_key(&dataset.index) {
                 dataset.delete(|_, _| true).await?;
@@ -239,7 +242,8 @@ impl LancePublisher {
         wanted: &Wanted,
         all: &[Dataset],
     ) -> Result<(), Error> {
-        let (index, source) = (wanted.index.name.as_str(), wanted.source);
+        let index = wanted.index.name.as_str();
+        let source = wanted.source;
         let session = self.engine.session(tenant, None)?;
         let exposure = match session.exposure(&wanted.index).await {
             // A published column that was renamed may have been masked since.
@@ -277,7 +281,9 @@ impl LancePublisher {
             let why = format!("{}; delete {} if it is damaged", panic_text(&panic), dataset.store);
             Error::new(ErrorCode::Internal, why)
         })??;
-        let (rows, width, columns) = (new.rows, new.width, exposure.columns);
+        let rows = new.rows;
+        let width = new.width;
+        let columns = exposure.columns;
         let receipt = Receipt { source, rows, width, files: new.files, columns };
         dataset.put_receipt(new.version, &receipt).await?;
         tracing::info!(%tenant, index, version = new.version, rows = new.rows, "published a Lance dataset");
@@ -288,7 +294,8 @@ impl LancePublisher {
     async fn clean(&self, tenant: TenantId, horizon: i64) -> Result<bool, Error> {
         let _held = lock(&self.services, tenant).await;
         self.check_store().await?;
-        let (all, mut has_more) = (Dataset::all(&self.services.store, tenant).await?, false);
+        let all = Dataset::all(&self.services.store, tenant).await?;
+        let mut has_more = false;
         for dataset in &all {
             match newest(&all, &dataset.index).await? {
                 Some((new, _)) if new.model == dataset.model => {

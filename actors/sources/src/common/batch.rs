@@ -183,7 +183,8 @@ impl Numbered {
     }
 
     fn with(&mut self, number: u64, suffix: &str) -> &str {
-        let (high, low) = (number / 10_000, (number % 10_000) as u16);
+        let high = number / 10_000;
+        let low = (number % 10_000) as u16;
         if high > 0 && high == self.high {
             self.text.truncate(self.end - 4);
             for digit in [low / 1_000, low / 100 % 10, low / 10 % 10, low % 10] {
@@ -193,7 +194,8 @@ impl Numbered {
             self.text.truncate(self.start);
             // Writing to a string cannot fail.
             let _ = write!(self.text, "{number}");
-            (self.high, self.end) = (high, self.text.len());
+            self.high = high;
+            self.end = self.text.len();
         }
         self.text.push_str(suffix);
         &self.text

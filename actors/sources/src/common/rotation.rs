@@ -85,11 +85,13 @@ impl Credentials {
 
     /// Takes the lease if it is free. Later reads see all that earlier holders stored.
     pub async fn try_lease(&self) -> Result<Option<Lease>, SourceError> {
-        let (old, mut own) = (self.read(LEASE)?, new_lease());
+        let old = self.read(LEASE)?;
+        let mut own = new_lease();
         if is_valid(old.as_deref()) || !self.0.swap(LEASE, old.as_deref(), Some(&own)).await? {
             return Ok(None);
         }
-        let (store, (release, mut released)) = (Arc::clone(&self.0), oneshot::channel());
+        let store = Arc::clone(&self.0);
+        let (release, mut released) = oneshot::channel();
         tokio::spawn(async move {
             while timeout(RENEW_EVERY, &mut released).await.is_err() {
                 let renewed = new_lease();

@@ -112,7 +112,8 @@ impl<V: Vendor> Configured for CrmConfig<V> {
     const PREFIXES_STREAMS: bool = true;
 
     fn read(config: &Value) -> Result<Self, Vec<String>> {
-        let (mut config, mut errors) = (config.clone(), Vec::new());
+        let mut config = config.clone();
+        let mut errors = Vec::new();
         let common = match config.as_object_mut() {
             Some(config) => Settings::take(config, V::OBJECTS, &mut errors),
             None => return Err(vec!["the configuration must be an object".to_owned()]),
@@ -279,7 +280,8 @@ impl Connector for CrmConnector {
         let plan = |(stream, position): &(String, Option<SourcePosition>)| {
             self.object(stream)?;
             let what = if position.is_some() { "changed records" } else { "all records" };
-            let (stream, detail) = (stream.clone(), what.to_owned());
+            let stream = stream.clone();
+            let detail = what.to_owned();
             Ok(StreamPlan { stream, detail, ..StreamPlan::default() })
         };
         let streams = streams.iter().map(plan).collect::<Result<_, SourceError>>()?;

@@ -146,7 +146,8 @@ impl CrmReader {
         if self.position.labels == labelling.digest || self.position.first.is_some() {
             return Vec::new();
         }
-        (self.position.labels, self.position.whole_at) = (labelling.digest, 0);
+        self.position.labels = labelling.digest;
+        self.position.whole_at = 0;
         let notice = |message| SourceNotice::new("names_missing", message);
         labelling.refusals.into_iter().map(notice).collect()
     }
@@ -184,7 +185,8 @@ impl CrmReader {
             }
             Pass::Exported { .. } => return Ok(Some(Fetch::Idle(Duration::ZERO))),
             Pass::Changes { from, .. } => {
-                let (seen, fresh) = (&self.position.newest, &self.fresh);
+                let seen = &self.position.newest;
+                let fresh = &self.fresh;
                 let is_new = |id: &str, changed: i64| {
                     fresh.get(id) != Some(&changed) && !seen.has_seen(id, Some(changed))
                 };
@@ -196,7 +198,8 @@ impl CrmReader {
                 // The listing may miss records that are deleted while it runs.
                 let until = now_us() - self.lag;
                 let deleted = self.crm.deleted(object, self.position.deleted).await?;
-                let (is_listed, mut deleted) = (deleted.is_some(), deleted.unwrap_or_default());
+                let is_listed = deleted.is_some();
+                let mut deleted = deleted.unwrap_or_default();
                 deleted.retain(|record| self.fresh.get(&*record.id) != Some(&record.changed));
                 self.page = deleted.into();
                 self.deletions_due = Instant::now() + DELETIONS_EVERY;
@@ -350,7 +353,8 @@ impl ShardReader for CrmReader {
     }
 
     async fn next(&mut self, max_bytes: usize) -> Result<Fetch, SourceError> {
-        let (mut payload, mut location) = (BinaryViewBuilder::new(), StringBuilder::new());
+        let mut payload = BinaryViewBuilder::new();
+        let mut location = StringBuilder::new();
         let mut bytes = 0;
         while let Some(record) = self.page.pop_front() {
             if bytes > 0 && bytes + record.json.len() > max_bytes {

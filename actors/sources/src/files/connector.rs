@@ -160,7 +160,8 @@ impl FilesConnector {
 
     /// Returns the file count and total size of each stream.
     async fn sums(&self, extent: Extent) -> Result<BTreeMap<String, Sum>, SourceError> {
-        let (listing, config) = (self.listing()?, Arc::clone(&self.config));
+        let listing = self.listing()?;
+        let config = Arc::clone(&self.config);
         let suspects = self.host.suspects();
         let summed = tokio::task::spawn_blocking(move || {
             let mut sums: BTreeMap<String, Sum> = BTreeMap::new();
@@ -289,7 +290,9 @@ impl Connector for FilesConnector {
     }
 
     async fn open(&self, open: OpenShard) -> Result<Box<dyn ShardReader>, SourceError> {
-        let (stream, shard, position) = (open.stream.as_str(), &open.shard, open.position.as_ref());
+        let stream = open.stream.as_str();
+        let shard = &open.shard;
+        let position = open.position.as_ref();
         let unknown = || {
             SourceError::fatal(format!(
                 "stream {stream} has no shard {:?}; it has {} shards",
@@ -308,7 +311,8 @@ impl Connector for FilesConnector {
             // The shard count changed. This shard resumes if the old count is restored.
             return Ok(Box::new(IdleReader(Duration::from_millis(self.config.poll_ms))));
         }
-        let (listing, state) = (self.listing()?, Position::decode(position)?);
+        let listing = self.listing()?;
+        let state = Position::decode(position)?;
         let mut engine = Engine::new(listing, self.config.clone(), stream, place, state);
         engine.suspects = self.host.suspects();
         self.attach_bookmarks(&mut engine, &open)?;

@@ -71,7 +71,8 @@ mod tests {
         let records = [(0, None, "low"), (1, None, "high"), (1, Some(0), "explicit")].map(
             |(partition_key, hash_key, data)| Packed { partition_key, hash_key, data: data.into() },
         );
-        let (partition_keys, hash_keys) = (vec!["a".into(), "b".into()], vec!["7".into()]);
+        let partition_keys = vec!["a".into(), "b".into()];
+        let hash_keys = vec!["7".into()];
         let message =
             Aggregated { partition_keys, hash_keys, records: records.into() }.encode_to_vec();
         [MARK, &message, Md5::digest(&message).as_slice()].concat()

@@ -58,7 +58,8 @@ impl Api {
 
     /// Lists all shards that have not expired.
     pub async fn list(&self) -> Result<Vec<Shard>, SourceError> {
-        let (mut shards, mut token) = (Vec::new(), None::<String>);
+        let mut shards = Vec::new();
+        let mut token = None::<String>;
         loop {
             let request = self.client.list_shards();
             let request = match token.take() {
@@ -88,7 +89,8 @@ impl Api {
 
     /// Returns an iterator, which expires after five minutes.
     pub async fn iterator(&self, shard: &str, start: Start) -> Result<String, SourceError> {
-        let ((name, arn), (kind, sequence, time)) = (self.config.named(), start);
+        let (name, arn) = self.config.named();
+        let (kind, sequence, time) = start;
         let request = self.client.get_shard_iterator().shard_id(shard).shard_iterator_type(kind);
         let request = request.set_stream_name(name).set_stream_arn(arn);
         let request = request.set_starting_sequence_number(sequence).set_timestamp(time);

@@ -60,7 +60,8 @@ fn poll() -> f64 {
 impl Config {
     /// Parses a configuration, returning all errors if it is invalid.
     pub fn parse(config: &Value) -> Result<Self, Vec<String>> {
-        let (mut config, mut errors) = (config.clone(), Vec::new());
+        let mut config = config.clone();
+        let mut errors = Vec::new();
         let mut access =
             Access::take(config.as_object_mut().unwrap_or(&mut Map::new()), &mut errors);
         let raw: Raw = aws::rest(config)?;
@@ -101,8 +102,10 @@ impl Config {
         if !errors.is_empty() {
             return Err(errors);
         }
-        let (start, poll) = (start.ok().flatten(), Duration::from_secs_f64(raw.poll_seconds));
-        let (consumer_arn, keep_misrouted) = (raw.consumer_arn, raw.keep_misrouted);
+        let start = start.ok().flatten();
+        let poll = Duration::from_secs_f64(raw.poll_seconds);
+        let consumer_arn = raw.consumer_arn;
+        let keep_misrouted = raw.keep_misrouted;
         Ok(Self { access, of, stream, start, poll, consumer_arn, keep_misrouted })
     }
 

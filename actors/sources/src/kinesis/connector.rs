@@ -108,7 +108,8 @@ impl Kinesis {
 
     /// Reports a shard that disappeared before it was read to its end.
     fn gap(&self, layout: &Layout, open: OpenShard) -> Result<Option<Fetch>, SourceError> {
-        let ((id, generation), of) = (parse_key(&open.shard.key), &self.config.of);
+        let (id, generation) = parse_key(&open.shard.key);
+        let of = &self.config.of;
         let stored = self.host.stored_shards(&open.stream)?;
         let was_started =
             stored.iter().any(|s| s.position.is_some() && parse_key(&s.key).1 == generation);

@@ -128,7 +128,8 @@ impl Cursor {
             self.retention.confirm(newest.map_or(behind, |at| behind.max(now - at)));
         }
         if let Some(newest) = newest {
-            (self.has_read, self.is_skewed) = (true, self.retention.is_impossible(now - newest));
+            self.has_read = true;
+            self.is_skewed = self.retention.is_impossible(now - newest);
         }
         self.reached = ((!self.is_skewed).then_some(now - behind), continuation);
         self.records = records.into();

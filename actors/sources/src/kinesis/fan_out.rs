@@ -61,7 +61,8 @@ impl FanOutReader {
             self.pending = Some(Fetch::End);
         } else if event.millis_behind_latest == 0 && !self.has_caught_up && !self.cursor.is_closed {
             // Batch runs stop here, even if records keep arriving.
-            (self.has_caught_up, self.pending) = (true, Some(Fetch::Idle(Duration::ZERO)));
+            self.has_caught_up = true;
+            self.pending = Some(Fetch::Idle(Duration::ZERO));
         }
         self.is_flushed &= event.records.is_empty();
         let continuation = Some(event.continuation_sequence_number).filter(|n| !n.is_empty());

@@ -31,7 +31,8 @@ pub struct Layout {
 impl Layout {
     /// Reads the stream's state and compares it with the stored shards.
     pub async fn read(api: &Api, stored: &[StoredShard]) -> Result<Self, SourceError> {
-        let (shards, summary) = (api.list().await?, api.summary().await);
+        let shards = api.list().await?;
+        let summary = api.summary().await;
         if shards.is_empty() {
             return Err(api.error("ListShards", "the stream is being created or deleted"));
         }
@@ -52,7 +53,8 @@ impl Layout {
     }
 
     async fn is_recreated(&self, api: &Api, stored: &[StoredShard]) -> Result<bool, SourceError> {
-        let (mut newest, mut probe) = ("", None);
+        let mut newest = "";
+        let mut probe = None;
         for shard in stored {
             let (id, generation) = parse_key(&shard.key);
             let position: Option<Position> = positions::decode(shard.position.as_ref())?;

@@ -175,7 +175,8 @@ impl Api {
 
     /// Lists all agreements of a type.
     pub async fn all_agreements(&self, kind: &str) -> Result<Vec<Listed>, RequestError> {
-        let (mut listed, mut token) = (Vec::new(), None);
+        let mut listed = Vec::new();
+        let mut token = None;
         loop {
             let page = self.list(Stream::Agreement, kind, token).await?;
             listed.extend(page.listed);
@@ -274,7 +275,8 @@ impl Api {
     }
 
     async fn terms(&self, agreement: &str) -> Result<Vec<Value>, RequestError> {
-        let (mut terms, mut next) = (Vec::new(), None);
+        let mut terms = Vec::new();
+        let mut next = None;
         for _ in 0..MAX_PAGES {
             self.pace().await;
             let capture = Capture::default();
@@ -295,7 +297,8 @@ impl Api {
 
     /// Lists an agreement's invoices that were issued after a time in Unix seconds.
     pub async fn invoices(&self, id: &str, after: Option<i64>) -> Result<Vec<Value>, RequestError> {
-        let (mut invoices, mut next) = (Vec::new(), None);
+        let mut invoices = Vec::new();
+        let mut next = None;
         for _ in 0..MAX_PAGES {
             self.pace().await;
             let capture = Capture::default();

@@ -41,7 +41,8 @@ fn value(from: &mut Decoder<'_>, depth: usize) -> Result<Value, Error> {
         }
         Type::Map | Type::MapIndef => {
             let length = from.map()?;
-            let (mut members, mut read) = (Map::new(), 0);
+            let mut members = Map::new();
+            let mut read = 0;
             while has_next(from, length, read)? {
                 let Value::String(name) = value(from, depth)? else {
                     return Err(Error::message("map key is not a string"));

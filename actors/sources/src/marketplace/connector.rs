@@ -64,7 +64,8 @@ impl Marketplace {
 #[async_trait]
 impl Connector for Marketplace {
     async fn test(&self) -> Result<String, SourceError> {
-        let (api, mut warning) = (self.api().await, String::new());
+        let api = self.api().await;
+        let mut warning = String::new();
         let page = api.list(Stream::Product, "SaaSProduct", None).await;
         let page = page.map_err(RequestError::source_error)?;
         for stream in self.config.streams() {

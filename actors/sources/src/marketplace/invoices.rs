@@ -80,7 +80,8 @@ impl InvoiceReader {
                 !position.has_principal && principal.as_ref().is_some_and(|all| !all.is_empty());
             position.has_principal = principal.is_some();
             if were_missed || self.config.reconcile.is_some_and(|every| age >= every.as_secs()) {
-                (position.after, position.whole_at) = (None, now);
+                position.after = None;
+                position.whole_at = now;
             }
         }
         self.queue = agreements;
@@ -88,7 +89,8 @@ impl InvoiceReader {
     }
 
     async fn read(&mut self) -> Result<Fetch, RequestError> {
-        let (mut payload, mut location) = (BinaryViewBuilder::new(), StringBuilder::new());
+        let mut payload = BinaryViewBuilder::new();
+        let mut location = StringBuilder::new();
         let mut notices = Vec::new();
         for done in 0..BATCH {
             let Some(agreement) = self.queue.first() else { break };
@@ -114,7 +116,8 @@ impl InvoiceReader {
             self.position.agreement = self.queue.pop_first();
         }
         if self.queue.is_empty() {
-            (self.position.agreement, self.is_over) = (None, true);
+            self.position.agreement = None;
+            self.is_over = true;
         }
         let payload = payload.finish();
         let position = positions::encode(&self.position).map_err(RequestError::Failed)?;

@@ -89,7 +89,8 @@ impl Position {
     pub fn include_principal(&mut self, listed: &[Listed]) {
         let oldest = listed.iter().filter_map(|entry| entry.changed).min();
         if !self.has_principal && oldest.is_some() && oldest < self.after {
-            (self.after, self.seen) = (oldest, Vec::new());
+            self.after = oldest;
+            self.seen = Vec::new();
         }
         self.has_principal = true;
     }

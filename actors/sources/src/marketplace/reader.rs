@@ -165,9 +165,11 @@ impl MarketplaceReader {
     }
 
     async fn describe(&mut self) -> Result<Fetch, RequestError> {
-        let (mut payload, mut location, mut request) =
-            (BinaryViewBuilder::new(), StringBuilder::new(), StringBuilder::new());
-        let (mut held, mut skipped) = (None, Vec::new());
+        let mut payload = BinaryViewBuilder::new();
+        let mut location = StringBuilder::new();
+        let mut request = StringBuilder::new();
+        let mut held = None;
+        let mut skipped = Vec::new();
         for _ in 0..BATCH {
             let Some(listed) = self.queue.pop_front() else { break };
             match self.get(&listed).await {

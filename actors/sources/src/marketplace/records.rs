@@ -138,7 +138,8 @@ fn pricing_model(terms: &[&str]) -> &'static str {
     let has = |term: &str| terms.contains(&term);
     let is_contract = has("ConfigurableUpfrontPricingTerm");
     let is_fixed = has("FixedUpfrontPricingTerm");
-    let (is_usage, is_monthly) = (has("UsageBasedPricingTerm"), has("RecurringPaymentTerm"));
+    let is_usage = has("UsageBasedPricingTerm");
+    let is_monthly = has("RecurringPaymentTerm");
     match () {
         () if (is_contract || is_fixed) && is_usage => "contract_with_consumption",
         () if is_fixed && has("PaymentScheduleTerm") => "contract_with_payment_schedule",

@@ -76,7 +76,8 @@ fn term_price(
     }
     let card =
         term["rateCards"].as_array()?.iter().find(|card| card["selector"]["value"] == duration)?;
-    let (rates, mut total) = (card["rateCard"].as_array()?, 0_i128);
+    let rates = card["rateCard"].as_array()?;
+    let mut total = 0_i128;
     for bought in term["configuration"]["dimensions"].as_array()? {
         let rate = rates.iter().find(|rate| rate["dimensionKey"] == bought["dimensionKey"])?;
         let price =
@@ -131,7 +132,8 @@ mod tests {
             "rateCards": [card("P1M", "1"), card("P12M", "10.125")],
             "configuration": {"selectorValue": "P12M", "dimensions": bought},
         }});
-        let (start, july) = ("2026-01-01T00:00:00Z", "2026-07-01T00:00:00Z");
+        let start = "2026-01-01T00:00:00Z";
+        let july = "2026-07-01T00:00:00Z";
         for (end, agreed, price) in
             [(None, "2027-01-01T00:00:00Z", Some("30.37500000")), (Some(july), july, None)]
         {
@@ -154,7 +156,8 @@ mod tests {
             ("CANCELLED", vec![trial.clone()], Some("2026-02-14")),
             ("CANCELLED", vec![trial, json!({"usageBasedPricingTerm": {}})], None),
         ] {
-            let (from, to) = ("2026-01-31T00:00:00Z", "2026-02-03T00:00:00Z");
+            let from = "2026-01-31T00:00:00Z";
+            let to = "2026-02-03T00:00:00Z";
             let mut agreement = json!({"status": status, "startTime": from, "endTime": to});
             attach(&mut agreement, terms);
             let found = agreement["termSummary"]["agreedEnd"].as_str();

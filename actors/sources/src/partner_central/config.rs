@@ -104,7 +104,8 @@ impl Config {
     /// Parses a configuration, returning all errors if it is invalid. Secrets may be absent if they
     /// are already encrypted.
     pub fn parse(config: &Value) -> Result<Self, Vec<String>> {
-        let (mut config, mut errors) = (config.clone(), Vec::new());
+        let mut config = config.clone();
+        let mut errors = Vec::new();
         let access = Access::take(config.as_object_mut().unwrap_or(&mut Map::new()), &mut errors);
         let raw: Raw = aws::rest(config)?;
         let mut fault = |wrong: bool, text: String| {

@@ -115,7 +115,8 @@ impl Position {
 
     /// Records a completed reconciliation.
     pub fn mark_swept(&mut self, scan: u64, now: i64) {
-        (self.swept_at, self.swept_scan) = (now, scan);
+        self.swept_at = now;
+        self.swept_scan = scan;
     }
 
     /// Returns whether the stream was ever reconciled. If not, all records were just read.

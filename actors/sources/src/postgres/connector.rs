@@ -67,7 +67,8 @@ impl Configured for Config {
         &["password", "secret_access_key", "session_token", "external_id"];
 
     fn read(config: &Value) -> Result<Self, Vec<String>> {
-        let (mut config, mut errors) = (config.clone(), Vec::new());
+        let mut config = config.clone();
+        let mut errors = Vec::new();
         let uses_iam = aws::SETTINGS.iter().any(|key| !config[*key].is_null());
         let iam = config.as_object_mut().and_then(|settings| {
             settings
@@ -115,7 +116,8 @@ impl Configured for Config {
     fn connect(self, host: Arc<dyn SourceHost>) -> Result<Box<dyn Connector>, Error> {
         let reach = host.reach().network();
         let iam = self.iam.clone().map(|access| Identity::new(access, reach));
-        let (config, verify) = (self.server.clone(), self.verify.clone());
+        let config = self.server.clone();
+        let verify = self.verify.clone();
         Ok(Box::new(Database {
             server: Arc::new(Server { config, verify, iam }),
             config: self,
@@ -142,8 +144,10 @@ impl Database {
         if let Some(session) = shared.upgrade().filter(|session| !session.client.is_closed()) {
             return Ok(session);
         }
-        let (host, publication) = (Arc::clone(&self.host), self.config.publication.clone());
-        let (server, avoids_copy) = (Arc::clone(&self.server), Arc::clone(&self.avoids_copy));
+        let host = Arc::clone(&self.host);
+        let publication = self.config.publication.clone();
+        let server = Arc::clone(&self.server);
+        let avoids_copy = Arc::clone(&self.avoids_copy);
         let session = Arc::new(Session::open(server, host, publication, avoids_copy).await?);
         *shared = Arc::downgrade(&session);
         Ok(session)
@@ -186,7 +190,8 @@ impl Connector for Database {
             publication.find(stream)?;
         }
         let tables = self.selected(&publication);
-        let (name, count) = (&self.config.publication, publication.offered().count());
+        let name = &self.config.publication;
+        let count = publication.offered().count();
         let mut summary = vec![format!(
             "publication {name} has {count} tables, which share one replication slot"
         )];
@@ -254,7 +259,8 @@ impl Connector for Database {
     }
 
     async fn open(&self, open: OpenShard) -> Result<Box<dyn ShardReader>, SourceError> {
-        let (poll, limit) = (self.config.poll, self.host.reach().record_bytes);
+        let poll = self.config.poll;
+        let limit = self.host.reach().record_bytes;
         let position = self.first_position(&open)?;
         Ok(Box::new(TableReader::new(self.session().await?, &open, position, poll, limit)))
     }
@@ -277,7 +283,8 @@ impl Connector for Database {
                     (table.rows, "a snapshot of the table; the row count is PostgreSQL's estimate")
                 }
             };
-            let (stream, detail) = (stream.clone(), detail.to_owned());
+            let stream = stream.clone();
+            let detail = detail.to_owned();
             Ok(StreamPlan { stream, records, detail, ..StreamPlan::default() })
         };
         let streams = streams.iter().map(plan).collect::<Result<_, SourceError>>()?;

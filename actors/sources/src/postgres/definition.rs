@@ -120,7 +120,8 @@ impl Definition {
 
     /// Compares this definition and the hash of its columns with the current table.
     pub fn repair(&self, shape: u64, table: &Table) -> Option<Repair> {
-        let (now, last) = (Self::of(table), self.last_partition);
+        let now = Self::of(table);
+        let last = self.last_partition;
         let is_rewritten = self.is_rewritten(table);
         if self.key.differ(now.key, is_rewritten) {
             Some(Repair::Replace("a key column was altered"))

@@ -90,7 +90,8 @@ impl Page {
         let mut page = Self::new(columns);
         for row in rows(client, select).await? {
             for at in 0..columns {
-                let (start, value) = (page.text.len(), row.get(at));
+                let start = page.text.len();
+                let value = row.get(at);
                 page.text.push_str(value.unwrap_or_default());
                 page.values.push(value.map(|text| start..start + text.len()));
             }

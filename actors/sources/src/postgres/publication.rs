@@ -147,10 +147,12 @@ fn name_streams(tables: &mut [Table], streams: &Streams) {
         *ascii_names.entry(sanitize(&full_name(table))).or_default() += 1;
     }
     for (at, table) in tables.iter_mut().enumerate() {
-        let (full, identity) = (full_name(table), table.identity());
+        let full = full_name(table);
+        let identity = table.identity();
         let has_read = |stream: &str| Position::of(streams, stream).identity == identity;
         // Earlier releases replaced all letters outside ASCII.
-        let (name, ascii) = (stream_name(&full), sanitize(&full));
+        let name = stream_name(&full);
+        let ascii = sanitize(&full);
         let keeps_ascii = !streams.mapped.contains(&name)
             && (has_read(&ascii) || ascii_names[&ascii] == 1 && is_used(streams, &ascii));
         table.stream = format!("{name}_{:08x}", xxh3_64(table.sql().as_bytes()) as u32);
@@ -197,7 +199,8 @@ mod tests {
     use crate::postgres::table::key::KeyColumn;
 
     fn table(id: u32, name: &str) -> Table {
-        let (schema, name) = ("public".to_owned(), name.to_owned());
+        let schema = "public".to_owned();
+        let name = name.to_owned();
         Table { id, schema, name, is_offered: true, ..Table::default() }
     }
 

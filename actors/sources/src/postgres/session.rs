@@ -150,7 +150,8 @@ impl Session {
         if cache.surveyed_at.is_some_and(|at| at > since) {
             return Ok(Arc::clone(&cache.survey));
         }
-        let (started, streams) = (Instant::now(), self.host.streams()?);
+        let started = Instant::now();
+        let streams = self.host.streams()?;
         if cache.surveyed_at.is_none() {
             self.slots().check_standby().await?;
         }
@@ -159,8 +160,8 @@ impl Session {
             None => self.create_slot(&mut cache, since).await?,
         };
         let mut now = server::now(&self.client).await?;
-        let (snapshot, mut publication) =
-            (now.snapshot.clone(), Arc::clone(&cache.survey.publication));
+        let snapshot = now.snapshot.clone();
+        let mut publication = Arc::clone(&cache.survey.publication);
         // A standby's snapshot does not show that an older transaction has ended.
         let has_replayed = now.is_standby && now.lsn != cache.described_lsn;
         let described_lsn = now.lsn;
@@ -182,7 +183,8 @@ impl Session {
             }
         }
         cache.survey = Arc::new(Survey::new(now, slot, publication, snapshot.horizon(), &streams));
-        (cache.described, cache.described_lsn) = ((snapshot, streams), described_lsn);
+        cache.described = (snapshot, streams);
+        cache.described_lsn = described_lsn;
         cache.surveyed_at = Some(started);
         Ok(Arc::clone(&cache.survey))
     }
@@ -372,8 +374,8 @@ impl Session {
         let started = async {
             drop_slots(&self.client, &self.temporary, "").await?;
             let connection = self.server.replication(self.host.reach().network()).await;
-            let (names, from) =
-                ((slot, &*self.publication), if is_near { slot.start } else { from });
+            let names = (slot, &*self.publication);
+            let from = if is_near { slot.start } else { from };
             let connection = connection.map_err(stream_error)?;
             // A restored server uses the announced LSNs again.
             self.announced.send_replace(HashMap::new());

@@ -113,7 +113,8 @@ fn numeric(modifier: i32) -> DeclaredType {
     if modifier < 4 {
         return DeclaredType::Decimal(None);
     }
-    let (precision, scale) = ((modifier - 4) >> 16, (((modifier - 4) & 0x7ff) ^ 0x400) - 0x400);
+    let precision = (modifier - 4) >> 16;
+    let scale = (((modifier - 4) & 0x7ff) ^ 0x400) - 0x400;
     let digits = (precision - scale).max(0) + scale.max(0);
     match (u8::try_from(digits), u8::try_from(scale.max(0))) {
         (Ok(digits), Ok(scale)) => DeclaredType::Decimal(Some((digits, scale))),
@@ -402,7 +403,8 @@ impl Table {
         horizon: Option<u32>,
         truncated_by: Option<u32>,
     ) -> Result<bool, SourceError> {
-        let (table, id) = (self.sql(), self.id);
+        let table = self.sql();
+        let id = self.id;
         let proof = match (truncated_by, horizon) {
             (Some(xid), _) => format!(
                 "SELECT 1 FROM pg_class WHERE oid = {id} AND xmin = '{xid}'::xid
@@ -467,7 +469,8 @@ pub fn check_text(row: &SimpleQueryRow) -> Result<(), SourceError> {
 /// Reads the rows of a query until they fill a page.
 pub async fn rows(client: &Client, sql: &str) -> Result<Vec<SimpleQueryRow>, SourceError> {
     let mut messages = std::pin::pin!(client.simple_query_raw(sql).await.map_err(query_error)?);
-    let (mut rows, mut bytes) = (Vec::new(), 0);
+    let mut rows = Vec::new();
+    let mut bytes = 0;
     while let Some(message) = messages.try_next().await.map_err(query_error)? {
         let SimpleQueryMessage::Row(row) = message else { continue };
         check_text(&row)?;

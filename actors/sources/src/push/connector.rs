@@ -82,7 +82,8 @@ impl Connector for Push {
 
     async fn open(&self, open: OpenShard) -> Result<Box<dyn ShardReader>, SourceError> {
         self.check_stream(&open.stream)?;
-        let (host, config) = (Arc::clone(&self.host), Arc::clone(&self.config));
+        let host = Arc::clone(&self.host);
+        let config = Arc::clone(&self.config);
         let reader = PushReader::new(host, config, open.position.as_ref()).await?;
         Ok(Box::new(reader))
     }

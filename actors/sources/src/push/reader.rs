@@ -139,7 +139,8 @@ impl ShardReader for PushReader {
     }
 
     async fn next(&mut self, max_bytes: usize) -> Result<Fetch, SourceError> {
-        let (mut ids, mut bytes) = (Vec::new(), 0);
+        let mut ids = Vec::new();
+        let mut bytes = 0;
         for waiting in self.queue.iter().take(MAX_UNACKED.saturating_sub(self.held.len())) {
             bytes += waiting.size;
             if bytes > max_bytes as u64 && !ids.is_empty() {
@@ -152,7 +153,8 @@ impl ShardReader for PushReader {
             let requests: Vec<_> = some.iter().map(|id| self.inbox.get(id)).collect();
             let requests = try_join_all(requests).await.map_err(inbox_error)?;
             for (id, request) in some.iter().zip(requests) {
-                let (location, metadata) = (name(id), request.metadata.as_deref());
+                let location = name(id);
+                let metadata = request.metadata.as_deref();
                 let origin = Origin { location, metadata, numbers_first: true, sent: None };
                 batch.push(&request.body, origin);
                 self.held.extend(self.queue.pop_front().map(|waiting| waiting.id));

@@ -21,7 +21,8 @@ pub enum Listed {
 
 /// Parses a sitemap, which may be gzipped.
 pub fn parse(fetched: &[u8]) -> Result<Listed, String> {
-    let (mut bytes, mut unpacked) = (fetched, Vec::new());
+    let mut bytes = fetched;
+    let mut unpacked = Vec::new();
     if infer::archive::is_gz(bytes) {
         let read = MultiGzDecoder::new(bytes).take(MAX_BYTES + 1).read_to_end(&mut unpacked);
         read.map_err(|e| e.to_string())?;
@@ -42,8 +43,10 @@ pub fn parse(fetched: &[u8]) -> Result<Listed, String> {
 }
 
 fn xml(text: &str) -> Result<Listed, Box<dyn std::error::Error>> {
-    let (mut reader, mut urls) = (Reader::from_str(text), Vec::new());
-    let (mut depth, mut is_index) = (0, false);
+    let mut reader = Reader::from_str(text);
+    let mut urls = Vec::new();
+    let mut depth = 0;
+    let mut is_index = false;
     loop {
         match reader.read_event()? {
             Event::Start(root) if depth == 0 => {

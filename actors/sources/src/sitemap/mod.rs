@@ -47,7 +47,8 @@ pub struct Config {
 
 impl Default for Config {
     fn default() -> Self {
-        let (path_prefix, stream) = ("/".to_owned(), "documents".to_owned());
+        let path_prefix = "/".to_owned();
+        let stream = "documents".to_owned();
         Self {
             url: String::new(),
             path_prefix,

@@ -53,7 +53,8 @@ impl Site {
 
     /// Fetches a URL, retrying transient failures.
     pub async fn get(&self, url: &Url) -> Result<Response, SourceError> {
-        let (mut pause, mut why) = (self.config.pace(), String::new());
+        let mut pause = self.config.pace();
+        let mut why = String::new();
         for attempt in 0..ATTEMPTS {
             tokio::time::sleep(pause).await;
             let agent = concat!("lakewright/", lakewright_proto::version!());
@@ -78,7 +79,9 @@ impl Site {
     /// Lists the pages of the sitemap and its nested sitemaps.
     pub async fn list(&self) -> Result<Listing, SourceError> {
         let root = Url::parse(&self.config.url).map_err(|e| SourceError::fatal(e.to_string()))?;
-        let (mut maps, mut read, mut listing) = (vec![root.clone()], 0, Listing::default());
+        let mut maps = vec![root.clone()];
+        let mut read = 0;
+        let mut listing = Listing::default();
         // Compare paths in percent-encoded form.
         let mut prefix = root.clone();
         prefix.set_path(&self.config.path_prefix);
@@ -119,7 +122,8 @@ impl Site {
 
     /// Converts a response to a record. Returns `None` if the page no longer exists.
     pub async fn page(&self, url: &Url, response: Response) -> Result<Option<Vec<u8>>, String> {
-        let (name, size_limit) = (url.to_string(), self.max_bytes);
+        let name = url.to_string();
+        let size_limit = self.max_bytes;
         let record = match response.status.as_u16() {
             404 | 410 => return Ok(None),
             200..300 => run_blocking(move || record(&name, &response, size_limit)).await,
@@ -139,7 +143,8 @@ fn same_origin_url(root: &Url, entry: &str) -> Option<Url> {
 }
 
 fn record(url: &str, response: &Response, size_limit: usize) -> Result<Vec<u8>, String> {
-    let (body, kind) = (&response.body, response.header("content-type").unwrap_or("text/html"));
+    let body = &response.body;
+    let kind = response.header("content-type").unwrap_or("text/html");
     let fields = if body.len() as u64 > document::MAX_BYTES {
         Err(format!("the page exceeds {} MiB", document::MAX_BYTES >> 20))
     } else {

@@ -70,7 +70,8 @@ impl Received {
 
     /// Adds the message's records to a batch.
     pub fn add_to(&self, batch: &mut MessageBatch) {
-        let (location, metadata) = (self.id.as_str(), self.metadata.as_deref());
+        let location = self.id.as_str();
+        let metadata = self.metadata.as_deref();
         let origin = Origin { location, metadata, sent: self.sent, numbers_first: false };
         batch.push(self.body.as_bytes(), origin);
     }
@@ -109,7 +110,8 @@ impl Api {
         let request = self.client.get_queue_attributes().queue_url(&self.config.queue_url);
         let response = Box::pin(request.attribute_names(QueueAttributeName::All).send()).await;
         let response = response.map_err(|e| {
-            let (queue, why) = (&self.config.queue_url, aws::describe_error(&e));
+            let queue = &self.config.queue_url;
+            let why = aws::describe_error(&e);
             aws::source_error(&e, format!("cannot access queue {queue}: {why}"))
         })?;
         Ok(response.attributes.unwrap_or_default())
@@ -133,7 +135,8 @@ impl Api {
                 .message_attribute_names("All")
                 .send()
         });
-        let (mut messages, mut failed) = (Vec::new(), None);
+        let mut messages = Vec::new();
+        let mut failed = None;
         for response in join_all(requests).await {
             match response {
                 Ok(found) => {

@@ -53,7 +53,8 @@ fn hidden() -> u32 {
 impl Config {
     /// Parses a configuration, returning all errors if it is invalid.
     pub fn parse(config: &Value) -> Result<Self, Vec<String>> {
-        let (mut config, mut errors) = (config.clone(), Vec::new());
+        let mut config = config.clone();
+        let mut errors = Vec::new();
         let mut access =
             Access::take(config.as_object_mut().unwrap_or(&mut Map::new()), &mut errors);
         let raw: Raw = aws::rest(config)?;

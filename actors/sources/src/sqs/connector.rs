@@ -97,7 +97,8 @@ impl Connector for Queue {
 
     async fn open(&self, open: OpenShard) -> Result<Box<dyn ShardReader>, SourceError> {
         self.check_stream(&open.stream)?;
-        let (api, saved) = (self.api().await, Saved(self.host.inbox()?));
+        let api = self.api().await;
+        let saved = Saved(self.host.inbox()?);
         let record_bytes = self.host.reach().record_bytes;
         if open.is_sample() {
             return Ok(Box::new(Sampler::new(api, saved, record_bytes).await?));

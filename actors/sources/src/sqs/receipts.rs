@@ -22,7 +22,8 @@ impl Receipts {
     /// Starts a task that extends the visibility timeout of all tracked messages.
     pub fn new(api: Api) -> Self {
         let held = Arc::<Mutex<Vec<String>>>::default();
-        let (queue, tracked) = (api.clone(), Arc::clone(&held));
+        let queue = api.clone();
+        let tracked = Arc::clone(&held);
         let hiding = supervise("sqs_visibility", move || {
             extend_visibility(queue.clone(), Arc::clone(&tracked))
         });

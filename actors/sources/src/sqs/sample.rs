@@ -90,7 +90,8 @@ impl Sampler {
             all.get(&QueueAttributeName::RedrivePolicy).is_none_or(String::is_empty)
         });
         let borrowed = is_unlimited.then(|| Receipts::new(api.clone()));
-        let (earlier, buffered) = (saved.list().await?, VecDeque::new());
+        let earlier = saved.list().await?;
+        let buffered = VecDeque::new();
         Ok(Self { api, saved, record_bytes, earlier, borrowed, buffered, sampled: 0 })
     }
 

@@ -89,7 +89,8 @@ impl ConnectorKind for TapKind {
         let config = Config::parse(config).map_err(|errors| config_error(self.name(), &errors))?;
         let program = host.reach().resolve_program("tap", &config.tap);
         let program = program.map_err(|why| Error::new(ErrorCode::PermissionDenied, why))?;
-        let (limit, credentials) = (host.reach().record_bytes, Credentials::of(&*host));
+        let limit = host.reach().record_bytes;
+        let credentials = Credentials::of(&*host);
         let tap = Tap::new(self.protocol, config, program, limit, discovery, credentials);
         Ok(Box::new(TapConnector(Arc::new(tap))))
     }
@@ -103,7 +104,8 @@ impl Connector for TapConnector {
         self.0.check().await?;
         let streams = self.0.refresh_streams().await?;
         // Discovery often needs no credentials, so only a read shows whether they work.
-        let (deadline, mut tried) = (tokio::time::Instant::now() + PROBE_TIME, 0);
+        let deadline = tokio::time::Instant::now() + PROBE_TIME;
+        let mut tried = 0;
         for stream in streams.iter() {
             let mut reader =
                 TapReader::new(Arc::clone(&self.0), stream.clone(), Position::default(), false);
@@ -111,7 +113,8 @@ impl Connector for TapConnector {
             probed.map_err(|e| SourceError::fatal(format!("stream {}: {e}", stream.name)))?;
             tried += 1;
         }
-        let (tap, streams) = (&self.0.config.tap, streams.len());
+        let tap = &self.0.config.tap;
+        let streams = streams.len();
         Ok(format!("{tap} ran successfully and offers {streams} streams; {tried} sampled"))
     }
 

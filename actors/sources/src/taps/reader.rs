@@ -139,7 +139,8 @@ impl Pass {
         };
         let rest = self.printed.split_off(end);
         let block = std::mem::replace(&mut self.printed, rest);
-        let (mut spans, mut deleted) = (Vec::new(), Vec::new());
+        let mut spans = Vec::new();
+        let mut deleted = Vec::new();
         for line in block.split_inclusive(|b| *b == b'\n') {
             let place = self.line;
             self.line += 1;
@@ -287,7 +288,8 @@ impl TapReader {
             self.position.state = pass.state;
         }
         self.position.version = pass.versions.current.or(self.position.version);
-        (self.is_over, self.is_activated) = (true, pass.versions.is_complete());
+        self.is_over = true;
+        self.is_activated = pass.versions.is_complete();
         let position = positions::encode(&self.position)?;
         let is_snapshot = self.stream.is_whole || pass.versions.is_new && self.is_activated;
         if is_snapshot && pass.is_incomplete {

@@ -123,7 +123,8 @@ impl Tap {
         credentials: Credentials,
     ) -> Self {
         let stored = Arc::new(StoredSettings::new(credentials, config.settings.clone()));
-        let (built, schemas) = (Instant::now(), parking_lot::Mutex::default());
+        let built = Instant::now();
+        let schemas = parking_lot::Mutex::default();
         Self { protocol, config, record_bytes, program, discovery, built, stored, schemas }
     }
 
@@ -161,7 +162,8 @@ impl Tap {
         let found = found.or_else(|| older.next().filter(|_| older.next().is_none()));
         found.cloned().ok_or_else(|| {
             let known: Vec<&str> = streams.iter().map(|s| s.name.as_str()).collect();
-            let (tap, known) = (&self.config.tap, known.join(", "));
+            let tap = &self.config.tap;
+            let known = known.join(", ");
             SourceError::fatal(format!("{tap} has no stream {name:?}; available streams: {known}"))
         })
     }

@@ -46,7 +46,8 @@ async fn reader(tap: &Arc<Tap>, stream: &str, position: Option<&SourcePosition>)
 async fn pass(
     reader: &mut TapReader,
 ) -> Result<(Vec<RawBatch>, Option<SourcePosition>), SourceError> {
-    let (mut batches, mut position) = (Vec::new(), None);
+    let mut batches = Vec::new();
+    let mut position = None;
     loop {
         let fetch = match reader.ready().await? {
             Some(fetch) => fetch,

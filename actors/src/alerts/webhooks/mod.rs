@@ -89,7 +89,8 @@ async fn serve_tenant(
     webhooks.rotate_left(first);
     let mut all = 0;
     for webhook in webhooks {
-        let (tenant, name) = (webhook.tenant_id, webhook.name.clone());
+        let tenant = webhook.tenant_id;
+        let name = webhook.name.clone();
         match serve(services, sender, webhook, clock, until).await {
             Ok(sent) => all += sent,
             Err(e) => {
@@ -127,8 +128,10 @@ async fn serve(
     clock: &(dyn Fn() -> i64 + Sync),
     until: Instant,
 ) -> Result<usize, WorkError> {
-    let (tenant, name) = (webhook.tenant_id, webhook.name.as_str());
-    let (mut from, mut sent) = (webhook.next, 0);
+    let tenant = webhook.tenant_id;
+    let name = webhook.name.as_str();
+    let mut from = webhook.next;
+    let mut sent = 0;
     let mut secret = None;
     for _ in 0..MAX_ALERTS_PER_ROUND {
         if Instant::now() >= until {
@@ -192,7 +195,8 @@ pub async fn settle(
     kind: &str,
     step: WebhookOutcome,
 ) -> Result<bool, Error> {
-    let (tenant, name) = (webhook.tenant_id, webhook.name.as_str());
+    let tenant = webhook.tenant_id;
+    let name = webhook.name.as_str();
     let failed = matches!(step, WebhookOutcome::Failed { .. });
     let dropped = |why: &str| {
         let message = format!("lineage events for webhook {name} were dropped: {why}");

@@ -28,14 +28,17 @@ impl MockReceiver {
     async fn start() -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}/alerts", listener.local_addr().unwrap());
-        let (status, received) = (Arc::new(AtomicU16::new(204)), Arc::new(Mutex::new(Vec::new())));
+        let status = Arc::new(AtomicU16::new(204));
+        let received = Arc::new(Mutex::new(Vec::new()));
         let extra_headers = Arc::new(Mutex::new(""));
-        let (answers, more, put) =
-            (Arc::clone(&status), Arc::clone(&extra_headers), Arc::clone(&received));
+        let answers = Arc::clone(&status);
+        let more = Arc::clone(&extra_headers);
+        let put = Arc::clone(&received);
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 let mut stream = BufReader::new(stream);
-                let (mut headers, mut line) = (Vec::new(), String::new());
+                let mut headers = Vec::new();
+                let mut line = String::new();
                 while stream.read_line(&mut line).await.unwrap() > 2 {
                     if let Some((name, value)) = line.trim().split_once(": ") {
                         headers.push((name.to_lowercase(), value.to_owned()));
@@ -46,7 +49,8 @@ impl MockReceiver {
                 let mut body = vec![0; length];
                 stream.read_exact(&mut body).await.unwrap();
                 put.lock().push((headers, body));
-                let (status, more) = (answers.load(Ordering::SeqCst), *more.lock());
+                let status = answers.load(Ordering::SeqCst);
+                let more = *more.lock();
                 let response = format!(
                     "HTTP/1.1 {status} x\r\ncontent-length: 0\r\nconnection: close\r\n{more}\r\n"
                 );
@@ -104,8 +108,8 @@ fn read(lake: &Lake, tenant: TenantId, name: &str) -> Webhook {
 async fn delivers_signed_alerts_once_and_in_order() {
     let lake = Lake::new().await;
     let tenant = lake.stream("acme").await.tenant;
-    let (receiver, sender) =
-        (MockReceiver::start().await, Sender::new(NetworkPolicy::Private).unwrap());
+    let receiver = MockReceiver::start().await;
+    let sender = Sender::new(NetworkPolicy::Private).unwrap();
     raise(&lake, tenant, "k", "before").await;
     hook(&lake, tenant, "all", &receiver.url, &[]).await;
     hook(&lake, tenant, "some", &receiver.url, &["freshness"]).await;
@@ -122,7 +126,8 @@ async fn delivers_signed_alerts_once_and_in_order() {
     );
     let received = receiver.received.lock();
     let (headers, body) = &received[0];
-    let (id, seconds) = (header(headers, "webhook-id"), header(headers, "webhook-timestamp"));
+    let id = header(headers, "webhook-id");
+    let seconds = header(headers, "webhook-timestamp");
     assert_eq!(
         header(headers, "webhook-signature"),
         sign(SECRET, id, seconds.parse().unwrap(), body).unwrap()
@@ -138,8 +143,8 @@ async fn delivers_signed_alerts_once_and_in_order() {
 async fn failed_delivery_blocks_later_alerts_until_attempts_are_exhausted() {
     let lake = Lake::new().await;
     let tenant = lake.stream("acme").await.tenant;
-    let (receiver, sender) =
-        (MockReceiver::start().await, Sender::new(NetworkPolicy::Private).unwrap());
+    let receiver = MockReceiver::start().await;
+    let sender = Sender::new(NetworkPolicy::Private).unwrap();
     hook(&lake, tenant, "all", &receiver.url, &[]).await;
     raise(&lake, tenant, "k", "first").await;
     raise(&lake, tenant, "k", "second").await;
@@ -176,8 +181,8 @@ async fn failed_delivery_blocks_later_alerts_until_attempts_are_exhausted() {
 async fn honours_retry_after() {
     let lake = Lake::new().await;
     let tenant = lake.stream("acme").await.tenant;
-    let (receiver, sender) =
-        (MockReceiver::start().await, Sender::new(NetworkPolicy::Private).unwrap());
+    let receiver = MockReceiver::start().await;
+    let sender = Sender::new(NetworkPolicy::Private).unwrap();
     hook(&lake, tenant, "all", &receiver.url, &[]).await;
     raise(&lake, tenant, "k", "first").await;
     receiver.status.store(429, Ordering::SeqCst);
@@ -196,11 +201,9 @@ async fn honours_retry_after() {
 async fn status_410_disables_the_webhook_and_raises_an_alert() {
     let lake = Lake::new().await;
     let tenant = lake.stream("acme").await.tenant;
-    let (gone, there, sender) = (
-        MockReceiver::start().await,
-        MockReceiver::start().await,
-        Sender::new(NetworkPolicy::Private).unwrap(),
-    );
+    let gone = MockReceiver::start().await;
+    let there = MockReceiver::start().await;
+    let sender = Sender::new(NetworkPolicy::Private).unwrap();
     hook(&lake, tenant, "gone", &gone.url, &[]).await;
     hook(&lake, tenant, "there", &there.url, &[]).await;
     raise(&lake, tenant, "k", "first").await;
@@ -227,9 +230,10 @@ async fn status_410_disables_the_webhook_and_raises_an_alert() {
 #[tokio::test]
 async fn failing_webhook_does_not_block_other_tenants() {
     let lake = Lake::new().await;
-    let (one, other) = (lake.stream("acme").await.tenant, lake.stream("globex").await.tenant);
-    let (receiver, sender) =
-        (MockReceiver::start().await, Sender::new(NetworkPolicy::Private).unwrap());
+    let one = lake.stream("acme").await.tenant;
+    let other = lake.stream("globex").await.tenant;
+    let receiver = MockReceiver::start().await;
+    let sender = Sender::new(NetworkPolicy::Private).unwrap();
     // Dropping the listener closes the port.
     let gone = TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
     hook(&lake, one, "gone", &format!("http://{gone}/"), &[]).await;
@@ -244,11 +248,13 @@ async fn failing_webhook_does_not_block_other_tenants() {
 proptest! {
     #[test]
     fn attempts_end_within_two_days_and_wait_longer_each_time(salt: u64) {
-        let (mut now, mut last) = (0, 0);
+        let mut now = 0;
+        let mut last = 0;
         for failed in 0..ATTEMPTS - 1 {
             let next = next_attempt(failed, now, salt, Duration::ZERO).unwrap();
             prop_assert!(next - now > last);
-            (last, now) = (next - now, next);
+            last = next - now;
+            now = next;
         }
         prop_assert_eq!(next_attempt(ATTEMPTS - 1, now, salt, Duration::MAX), None);
         prop_assert!((24..48).contains(&(now / 3_600_000_000)));

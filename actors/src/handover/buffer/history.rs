@@ -45,7 +45,8 @@ enum Step {
 }
 
 fn step() -> impl Strategy<Value = Step> {
-    let (table, which) = (|| 0..TABLES, any::<usize>);
+    let table = || 0..TABLES;
+    let which = any::<usize>;
     prop_oneof![
         6 => (table(), 1..=COMMITS).prop_map(|(table, seq)| Step::Announce(table, seq)),
         5 => which().prop_map(Step::Arrive),
@@ -119,10 +120,12 @@ impl World<'_> {
             }
             Step::Offer(table, seq) => self.offer(table, seq),
             Step::Take(table) => {
-                let (exchange, merge) = (self.exchange, &mut self.merges[table]);
+                let exchange = self.exchange;
+                let merge = &mut self.merges[table];
                 if merge.here && merge.waits.is_none() && merge.taken < COMMITS {
                     merge.past = merge.taken;
-                    let (id, next) = (merge.table, bronze(merge.taken + 1));
+                    let id = merge.table;
+                    let next = bronze(merge.taken + 1);
                     merge.waits = Some(Box::pin(async move { exchange.take(id, &next).await }));
                 }
             }
@@ -160,10 +163,8 @@ impl World<'_> {
         for (table, merge) in self.merges.iter_mut().enumerate() {
             let Some(take) = merge.waits.as_mut() else { continue };
             let seq = merge.taken + 1;
-            let (held, may_come) = (
-                self.held.remove(&(table, seq)),
-                self.pending.iter().any(|c| (c.0, c.1) == (table, seq)),
-            );
+            let held = self.held.remove(&(table, seq));
+            let may_come = self.pending.iter().any(|c| (c.0, c.1) == (table, seq));
             match take.as_mut().now_or_never() {
                 None => prop_assert!(
                     held.is_none() && may_come,
@@ -186,7 +187,9 @@ impl World<'_> {
                         seq,
                         held
                     );
-                    (merge.taken, merge.past, merge.waits) = (seq, seq, None);
+                    merge.taken = seq;
+                    merge.past = seq;
+                    merge.waits = None;
                 }
             }
         }
@@ -203,13 +206,14 @@ impl World<'_> {
 
 impl Merge<'_> {
     fn begin_again(&mut self) {
-        (self.taken, self.waits) = (self.watermark, None);
+        self.taken = self.watermark;
+        self.waits = None;
     }
 }
 
 fn run(steps: &[Step]) -> Result<(), TestCaseError> {
-    let (exchange, credit) =
-        (HandoverBuffer::with_timeout(LONG_TIMEOUT), Credit::new(1 << 30, 1 << 30));
+    let exchange = HandoverBuffer::with_timeout(LONG_TIMEOUT);
+    let credit = Credit::new(1 << 30, 1 << 30);
     let merge = |n| Merge {
         table: TableId(Uuid::from_u128(n)),
         here: true,

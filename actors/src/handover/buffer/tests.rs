@@ -56,7 +56,8 @@ async fn does_not_wait_for_unannounced_batches() {
 #[tokio::test]
 async fn waits_for_the_next_batch_of_a_remote_shard_until_one_is_lost() {
     use futures::FutureExt as _;
-    let (exchange, table) = (HandoverBuffer::default(), TableId::generate());
+    let exchange = HandoverBuffer::default();
+    let table = TableId::generate();
     drop(exchange.announce_remote(table, ShardId(7), 0));
     let next = commit(2, 7, 100);
     let mut taken = Box::pin(exchange.take(table, &next));
@@ -70,7 +71,8 @@ async fn waits_for_the_next_batch_of_a_remote_shard_until_one_is_lost() {
 #[tokio::test]
 async fn a_transfer_waits_for_a_slow_merge_that_will_release_credit() {
     use futures::FutureExt as _;
-    let (exchange, table) = (HandoverBuffer::default(), TableId::generate());
+    let exchange = HandoverBuffer::default();
+    let table = TableId::generate();
     let period = Duration::from_millis(50);
     let mut waiting = Box::pin(exchange.while_merging(table, period, std::future::pending::<()>()));
     exchange.offer(table, CommitSeq(3), batch());
@@ -104,8 +106,8 @@ async fn waits_for_an_announced_batch() {
 async fn waits_for_a_resent_batch_until_all_transfers_end() {
     let exchange = Arc::new(HandoverBuffer::default());
     let table = TableId::generate();
-    let (one, other) =
-        (exchange.announce(table, ShardId(7), 100), exchange.announce(table, ShardId(7), 100));
+    let one = exchange.announce(table, ShardId(7), 100);
+    let other = exchange.announce(table, ShardId(7), 100);
     drop(one);
     let early = {
         let exchange = Arc::clone(&exchange);

@@ -115,7 +115,8 @@ impl Call {
     pub async fn receive_batch<T: DeserializeOwned>(
         &mut self,
     ) -> Result<(T, RecordBatch), WorkError> {
-        let (mut message, mut earlier) = (self.next().await?, Vec::new());
+        let mut message = self.next().await?;
+        let mut earlier = Vec::new();
         while message.head.is_empty() {
             earlier.extend_from_slice(&message.body);
             message = self.next().await?;

@@ -22,7 +22,8 @@ const HOUR: i64 = 3_600 * 1_000_000;
 
 /// Creates a file ID with the given timestamp.
 fn id_at(micros: i64) -> FileId {
-    let (seconds, rest) = (micros.div_euclid(1_000_000), micros.rem_euclid(1_000_000));
+    let seconds = micros.div_euclid(1_000_000);
+    let rest = micros.rem_euclid(1_000_000);
     FileId(Uuid::new_v7(Timestamp::from_unix(NoContext, seconds as u64, rest as u32 * 1_000)))
 }
 
@@ -125,7 +126,8 @@ async fn a_manifest_that_cannot_be_read_keeps_everything() {
 #[tokio::test]
 async fn sweeps_every_object_kind_per_tenant() {
     let lake = Lake::new().await;
-    let (mut a, mut b) = (lake.stream("acme").await, lake.stream("other").await);
+    let mut a = lake.stream("acme").await;
+    let mut b = lake.stream("other").await;
     lake.commits(&mut a, 3).await;
     lake.commits(&mut b, 3).await;
     let old = now_us() - ORPHAN_AGE_US - HOUR;
@@ -178,7 +180,9 @@ async fn sweeps_every_object_kind_per_tenant() {
 async fn sweeps_orphaned_platinum_segments_and_files() {
     let lake = Lake::new().await;
     let s = lake.stream("acme").await;
-    let (tenant, name, version) = (s.tenant, "note_text".to_owned(), "0123abcd".to_owned());
+    let tenant = s.tenant;
+    let name = "note_text".to_owned();
+    let version = "0123abcd".to_owned();
     let root = platinum_root(tenant, &name);
     let index = Table { root, ..table(&lake, &s) };
     let old = now_us() - ORPHAN_AGE_US - HOUR;
@@ -243,7 +247,8 @@ struct S3 {
 impl S3 {
     fn start(kind: &str) -> Self {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        let (python, dir) = (root.join(".venv/bin/python"), tempfile::tempdir().unwrap());
+        let python = root.join(".venv/bin/python");
+        let dir = tempfile::tempdir().unwrap();
         assert!(python.exists(), "{} is missing; run: make setup", python.display());
         let mut command = Process::new(python);
         command.arg(root.join("tests/python/stores.py")).arg(kind).arg(dir.path());
@@ -284,7 +289,8 @@ async fn aborts_only_abandoned_uploads() {
     for kind in ["seaweed", "moto"] {
         let server = S3::start(kind);
         let lake = Lake::over(server.store("lake").await).await;
-        let (store, neighbour) = (&lake.services.store, server.store("lake2").await);
+        let store = &lake.services.store;
+        let neighbour = server.store("lake2").await;
         let s = lake.stream("acme").await;
         let old = || bronze(&s, id_at(now_us() - ORPHAN_AGE_US - HOUR));
         // Exceed one page of the listing.
@@ -321,7 +327,8 @@ async fn aborts_only_abandoned_uploads() {
 #[tokio::test]
 async fn deletes_the_old_files_of_a_table_that_never_committed() {
     let lake = Lake::new().await;
-    let (tenant, date) = (lake.stream("acme").await.tenant, Day::of_micros(now_us()));
+    let tenant = lake.stream("acme").await.tenant;
+    let date = Day::of_micros(now_us());
     let [old, young] = [now_us() - ORPHAN_AGE_US - HOUR, now_us()].map(|at| {
         Key::Gold { tenant, mart: "pg_temp__t".into(), date, file: id_at(at) }.to_string()
     });

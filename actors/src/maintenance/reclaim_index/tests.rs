@@ -15,7 +15,8 @@ fn read(lake: &Lake, table: TableId) -> BucketState {
 
 /// Replaces the table's index with a new run and returns its path.
 async fn replace(lake: &Lake, table: TableId) -> String {
-    let (state, id) = (read(lake, table), FileId::generate());
+    let state = read(lake, table);
+    let id = FileId::generate();
     let root = lake.services.catalog.view().table(table).unwrap().root;
     let path = format!("{}/{id}.run", root.trim_end_matches('/'));
     lake.put(&path).await;
@@ -38,11 +39,14 @@ async fn survives(lake: &Lake, reclaimer: &mut Reclaimer, path: &str) -> bool {
 
 #[tokio::test]
 async fn a_reader_keeps_only_its_own_runs() {
-    let (lake, mut reclaimer) = (Lake::new().await, Reclaimer::default());
+    let lake = Lake::new().await;
+    let mut reclaimer = Reclaimer::default();
     let table = lake.stream("acme").await.silver;
-    let (before, pinned) = (replace(&lake, table).await, replace(&lake, table).await);
+    let before = replace(&lake, table).await;
+    let pinned = replace(&lake, table).await;
     let reader = read(&lake, table);
-    let (after, live) = (replace(&lake, table).await, replace(&lake, table).await);
+    let after = replace(&lake, table).await;
+    let live = replace(&lake, table).await;
     assert!(survives(&lake, &mut reclaimer, &pinned).await);
     assert!(!lake.exists(&before).await && !lake.exists(&after).await);
     drop(reader);
@@ -52,10 +56,13 @@ async fn a_reader_keeps_only_its_own_runs() {
 
 #[tokio::test]
 async fn a_slow_backup_and_a_restore_hold_keep_runs() {
-    let (lake, mut reclaimer) = (Lake::new().await, Reclaimer::default());
-    let (table, backup) = (lake.stream("acme").await.silver, FileId::generate());
+    let lake = Lake::new().await;
+    let mut reclaimer = Reclaimer::default();
+    let table = lake.stream("acme").await.silver;
+    let backup = FileId::generate();
     lake.propose(Command::Index(IndexCommand::PinBackup(backup, None))).await;
-    let (before, pinned) = (replace(&lake, table).await, replace(&lake, table).await);
+    let before = replace(&lake, table).await;
+    let pinned = replace(&lake, table).await;
     let version = lake.version();
     replace(&lake, table).await;
     assert!(survives(&lake, &mut reclaimer, &before).await);
@@ -69,7 +76,8 @@ async fn a_slow_backup_and_a_restore_hold_keep_runs() {
 
 #[tokio::test]
 async fn nodes_record_and_respect_each_others_readers() {
-    let (lake, mut reclaimer) = (Lake::new().await, Reclaimer::default());
+    let lake = Lake::new().await;
+    let mut reclaimer = Reclaimer::default();
     let table = lake.stream("acme").await.silver;
     for n in 1..=2 {
         let name = format!("node-{n}");
@@ -84,7 +92,8 @@ async fn nodes_record_and_respect_each_others_readers() {
     // This makes node 1 the one that deletes.
     lake.propose(Command::SetNodeState { node: NodeId(2), state: NodeState::Dead }).await;
     let pinned = replace(&lake, table).await;
-    let (reader, versions) = (read(&lake, table), BTreeSet::from([(table, lake.version())]));
+    let reader = read(&lake, table);
+    let versions = BTreeSet::from([(table, lake.version())]);
     replace(&lake, table).await;
     assert!(survives(&lake, &mut reclaimer, &pinned).await);
     let recorded = lake.services.catalog.view().get::<ReaderPins>(&NodeId(1)).unwrap();

@@ -94,7 +94,8 @@ proptest! {
             let lake = Lake::new().await;
             let mut s = lake.stream("acme").await;
             let table = quality(&lake, &s).id;
-            let (mut since, mut news) = (0, Vec::new());
+            let mut since = 0;
+            let mut news = Vec::new();
             let mut pinned: Vec<(u64, RecordBatch)> = Vec::new();
             for step in steps.into_iter().chain([Step::Repack, Step::Follow]) {
                 match step {
@@ -177,7 +178,8 @@ async fn skips_files_that_disagree_with_the_catalog() {
     lake.commit(&mut s, 9, now_us()).await;
     let table = quality(&lake, &s);
     let stretch = due(&lake.services.catalog.view(), &table).unwrap().remove(0);
-    let (three, nine) = (&stretch.files[3].file, &stretch.files[20].file);
+    let three = &stretch.files[3].file;
+    let nine = &stretch.files[20].file;
     let other = lake.services.store.get(&three.path).await.unwrap();
     lake.services.store.put(&nine.path, other).await.unwrap();
     assert_eq!(repack_appended(&lake.services).await.unwrap(), 0);

@@ -170,7 +170,8 @@ async fn a_small_row_group_of_many_rows_is_copied() {
     sizes[5] = many;
     let (lake, s) = lake_of(&sizes, 16).await;
     assert!(lake.bronze_in_catalog(&s).iter().all(|file| file.size < LARGE_GROUP));
-    let (before, record) = (contents(&lake, &s, None).await, by_address(&lake, &s, many).await.1);
+    let before = contents(&lake, &s, None).await;
+    let record = by_address(&lake, &s, many).await.1;
     assert_eq!(repack_once(&lake.services, now_us() + 2 * HOUR).await.unwrap(), 16);
     let [file] = &lake.bronze_in_catalog(&s)[..] else { panic!("one file") };
     let reader = FileReader::open(&lake.services.store, &file.path, file.size).await.unwrap();
@@ -257,7 +258,8 @@ async fn repacked_file_can_be_folded_and_its_inputs_are_swept() {
 #[tokio::test]
 async fn a_busy_day_leaves_few_entries_in_the_catalog_and_none_of_its_inputs_after_it() {
     let (lake, s) = lake_of(&[2; 300], 300).await;
-    let (before, pinned) = (contents(&lake, &s, None).await, lake.version());
+    let before = contents(&lake, &s, None).await;
+    let pinned = lake.version();
     assert_eq!(
         repack_once(&lake.services, now_us()).await.unwrap(),
         300,

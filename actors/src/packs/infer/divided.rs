@@ -43,7 +43,8 @@ fn take(columns: &mut Columns, check: &mut KeyCheck, batch: &RawBatch) {
 impl Snapshot {
     /// Returns `None` if the batch shows something new.
     pub fn examine(&self, batch: &RawBatch) -> Option<Findings> {
-        let (mut columns, mut check) = (self.columns.clone(), KeyCheck::of_part(&self.key));
+        let mut columns = self.columns.clone();
+        let mut check = KeyCheck::of_part(&self.key);
         take(&mut columns, &mut check, batch);
         Some(Findings { growth: columns.since(&self.columns)?, keys: check.into_keys() })
     }

@@ -14,7 +14,8 @@ const MAX_IDENTIFIER: usize = 63;
 /// Reduces a name to lower-case letters, digits and underscores. Latin letters lose their accents.
 fn plain(name: &str) -> String {
     let name = name.replace('ß', "ss").replace('&', " and ").replace('%', " percent ");
-    let (mut out, mut last) = (String::new(), ' ');
+    let mut out = String::new();
+    let mut last = ' ';
     for letter in ComposingNormalizerBorrowed::new_nfkc().normalize(&name).chars() {
         if letter.to_lowercase().all(is_non_latin_letter) {
             out.extend(letter.to_lowercase());

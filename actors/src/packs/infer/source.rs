@@ -44,7 +44,8 @@ pub async fn tables(
     source: &dyn Connector,
     streams: &[(String, Nested)],
 ) -> Result<Sampled, SourceError> {
-    let (mut sampled, mut taken) = (Sampled::default(), HashSet::new());
+    let mut sampled = Sampled::default();
+    let mut taken = HashSet::new();
     let mut refusal = None;
     for (stream, nested) in streams {
         let declared = match source.columns(stream).await {

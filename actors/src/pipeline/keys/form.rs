@@ -58,7 +58,8 @@ impl KeyForm {
     /// Converts a stored key, which may already be canonical and must then not be read in the
     /// column's format.
     pub(super) fn apply_to_stored(&self, text: &str) -> String {
-        let (plain, mut buffer) = (Self { format: None, ..*self }, String::new());
+        let plain = Self { format: None, ..*self };
+        let mut buffer = String::new();
         if plain.write(text, true, &mut buffer).is_some() && buffer == text {
             return buffer;
         }
@@ -157,7 +158,8 @@ impl KeyForm {
         if places == 0 {
             return write!(out, "{value}").ok();
         }
-        let (sign, unit) = (if value < 0 { "-" } else { "" }, 10_i128.pow(places.into()));
+        let sign = if value < 0 { "-" } else { "" };
+        let unit = 10_i128.pow(places.into());
         let width = usize::from(places);
         write!(out, "{sign}{}.{:0width$}", value.abs() / unit, value.abs() % unit).ok()
     }

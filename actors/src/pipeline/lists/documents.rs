@@ -192,7 +192,8 @@ impl Expansion {
 
     /// Searches the record or an outer element for the list at `depth`.
     fn search(&self, depth: usize, outer: &str, search: &mut Search<'_>) {
-        let (level, is_last) = (&self.levels[depth], depth + 1 == self.levels.len());
+        let level = &self.levels[depth];
+        let is_last = depth + 1 == self.levels.len();
         let members = serde_json::from_str::<Members<'_>>(outer);
         if let (0, Err(e)) = (depth, &members) {
             search.fault = Some(Reject::new(Reason::Parse, format!("cannot read its lists: {e}")));

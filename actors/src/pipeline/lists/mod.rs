@@ -118,7 +118,8 @@ pub(super) fn check<'a>(
     records: &Records<'_>,
     weights: &mut Weights,
 ) -> Result<Vec<(&'a Entity, ValidatedBatch)>, ArrowError> {
-    let (mut checked, none) = (Vec::new(), HashSet::new());
+    let mut checked = Vec::new();
+    let none = HashSet::new();
     let mut rejected: BTreeMap<&str, HashSet<Place>> = BTreeMap::new();
     for child in children.iter().filter(|own| own.entity.root().name() == root.batch.entity) {
         let outer = child.entity.list().and_then(|list| rejected.get(list.parent.name()));
@@ -283,10 +284,13 @@ impl Child {
         elements: EntityBatch,
     ) -> Result<EntityBatch, ArrowError> {
         let Layout { parents, elements: own, names, content_hash } = layout;
-        let (parents, own) = (UInt32Array::from(parents), UInt32Array::from(own));
+        let parents = UInt32Array::from(parents);
+        let own = UInt32Array::from(own);
         let of_parent = |name: &str| take(&parent.rows[name], &parents, None);
-        let (scopes, names) = (of_parent("_key_scope")?, StringArray::from(names));
-        let (tenant, entity) = (self.reader.context.tenant, self.entity.name());
+        let scopes = of_parent("_key_scope")?;
+        let names = StringArray::from(names);
+        let tenant = self.reader.context.tenant;
+        let entity = self.entity.name();
         let keys = ids::of(tenant, entity, "", Some(scopes.as_string::<i32>()), &names)?;
         let is_id = |name: &str| {
             let mut fields = self.entity.fields().iter();
@@ -295,7 +299,8 @@ impl Child {
         let system = parent.rows.schema_ref().index_of("_extra")?;
         let mut columns: Vec<ArrayRef> = Vec::new();
         for (at, field) in elements.rows.schema_ref().fields().iter().enumerate() {
-            let (name, values) = (field.name().as_str(), elements.rows.column(at));
+            let name = field.name().as_str();
+            let values = elements.rows.column(at);
             columns.push(match name {
                 "_source_key" => {
                     let heads = parent.rows[name].as_string::<i32>();

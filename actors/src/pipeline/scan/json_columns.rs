@@ -98,7 +98,8 @@ fn has_whitespace(text: &str) -> bool {
 /// Removes whitespace between tokens.
 fn compact(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    let (mut quoted, mut escaped) = (false, false);
+    let mut quoted = false;
+    let mut escaped = false;
     for c in text.chars() {
         if quoted || !c.is_ascii_whitespace() {
             out.push(c);

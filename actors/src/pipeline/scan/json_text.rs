@@ -156,7 +156,8 @@ fn write_record(
     header: &mut Header,
     out: &mut Vec<u8>,
 ) -> Result<Written, Reject> {
-    let (bytes, format) = (input.payload.value(row), input.format.value(row));
+    let bytes = input.payload.value(row);
+    let format = input.format.value(row);
     if let Some(rest) = format.strip_prefix(OVERSIZE) {
         let length = rest.split(':').next().unwrap_or_default();
         let detail = format!(

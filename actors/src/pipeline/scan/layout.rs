@@ -109,7 +109,8 @@ impl Layout {
         layout.fields(ROOT, "$", projection.fields(), Domain::Rows);
         let mut alone = Vec::new();
         for path in kept.into_iter().flat_map(Path::alternatives) {
-            let (mut hash, mut text) = (ROOT, "$".to_owned());
+            let mut hash = ROOT;
+            let mut text = "$".to_owned();
             let names: Vec<&str> = path.field_names().collect();
             if let [name] = names[..] {
                 alone.push(name.to_owned());

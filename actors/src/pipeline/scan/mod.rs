@@ -178,14 +178,16 @@ impl<'a> Scanner<'a> {
 
     /// Scans one record, which must be valid UTF-8.
     pub fn scan(&mut self, row: usize, bytes: &[u8]) -> Result<Scan, Refusal> {
-        let (captures, mismatches) = (self.captures.len(), self.mismatches.len());
+        let captures = self.captures.len();
+        let mismatches = self.mismatches.len();
         self.row = row as u32;
         self.gather.begin(row);
         let mut scan = self.record(bytes);
         if scan.as_ref().is_ok_and(|s| s.duplicate_keys) {
             // The last duplicate wins, so deduplicate the record and scan it again.
             self.gather.undo();
-            let (captures, mismatches) = (self.captures.len(), self.mismatches.len());
+            let captures = self.captures.len();
+            let mismatches = self.mismatches.len();
             let last = deduplicate_keys(bytes).ok_or_else(|| {
                 (Reason::Parse, "cannot parse a record with duplicate keys".to_owned())
             });
@@ -217,7 +219,9 @@ impl<'a> Scanner<'a> {
         }
         let mut expect = Expect::Value;
         // The path, owning key and slot of the next value.
-        let (mut path, mut owner, mut slot) = (ROOT, RECORD, None);
+        let mut path = ROOT;
+        let mut owner = RECORD;
+        let mut slot = None;
         loop {
             i = skip_space(bytes, i);
             let Some(&b) = bytes.get(i) else { return bad("unexpected end of record", i) };
@@ -231,11 +235,14 @@ impl<'a> Scanner<'a> {
                     if let Some((key, len)) =
                         self.predictor.guess((frame.path, frame.owner, frame.last), &bytes[i..])
                     {
-                        (frame.last, owner) = (key, key);
+                        frame.last = key;
+                        owner = key;
                         i += len;
                         expect = Expect::Value;
                         let key = self.predictor.key(key);
-                        (hash, path, slot) = (key.hash, key.path, key.slot);
+                        hash = key.hash;
+                        path = key.path;
+                        slot = key.slot;
                     } else {
                         let Some(end) = string_end(bytes, i + 1) else {
                             return bad("unterminated or invalid string", i);
@@ -251,12 +258,14 @@ impl<'a> Scanner<'a> {
                             read,
                         ) {
                             Some(key) => {
-                                (frame.last, owner) = (key, key);
+                                frame.last = key;
+                                owner = key;
                                 slot = self.predictor.key(key).slot;
                             }
                             None => {
                                 self.keys.push(hash);
-                                (owner, slot) = (NONE, self.layout.slot(path));
+                                owner = NONE;
+                                slot = self.layout.slot(path);
                             }
                         }
                         expect = Expect::Colon;
@@ -281,7 +290,9 @@ impl<'a> Scanner<'a> {
                         expect = Expect::Key;
                     } else {
                         expect = Expect::Value;
-                        (path, owner, slot) = (frame.path, frame.owner, frame.entries);
+                        path = frame.path;
+                        owner = frame.owner;
+                        slot = frame.entries;
                     }
                     i += 1;
                 }
@@ -297,7 +308,8 @@ impl<'a> Scanner<'a> {
                     let capture = self
                         .check_kind(slot, if object { Kind::Object } else { Kind::List })
                         .map(|s| (s, i as u32));
-                    let (mut entries, mut counts) = (None, None);
+                    let mut entries = None;
+                    let mut counts = None;
                     if object {
                         self.objects += 1;
                         expect = Expect::KeyOrEnd;
@@ -312,7 +324,8 @@ impl<'a> Scanner<'a> {
                         slot = entries;
                         expect = Expect::ValueOrEnd;
                     }
-                    let (object_number, first_key) = (self.objects, self.keys.len());
+                    let object_number = self.objects;
+                    let first_key = self.keys.len();
                     self.frames.push(Frame {
                         object,
                         path,
@@ -404,7 +417,8 @@ impl<'a> Scanner<'a> {
             if !is_one || self.predictor.was_seen(alias.path, record) {
                 continue;
             }
-            let (start, end) = (alias.start as u32, alias.end as u32);
+            let start = alias.start as u32;
+            let end = alias.end as u32;
             if self.check_kind(Some(alias.slot), Kind::Scalar).is_some() {
                 self.captures.push(Capture { row: self.row, slot: alias.slot, start, end });
             }

@@ -115,7 +115,8 @@ impl Identity {
 
     /// Returns whether a later version of `key` evidently describes the same person.
     pub fn continues_in(&self, later: &Self, key: &str) -> bool {
-        let (name, login) = (self.name(), self.words_in(key));
+        let name = self.name();
+        let login = self.words_in(key);
         !name.is_empty() && name == later.name()
             || self.emails().any(|own| later.emails().any(|other| own == other))
             || later.emails().next().is_none() && later.name_words().any(|w| login.contains(&w))

@@ -85,7 +85,8 @@ impl ErasureKey {
     /// Hashes an identifier. Returns `None` if it has neither a letter nor a digit.
     pub fn term(&self, scope: TermScope, value: &str) -> Option<SubjectTerm> {
         let value = value.trim();
-        let (folded, has_space) = (fold(value), value.contains(' '));
+        let folded = fold(value);
+        let has_space = value.contains(' ');
         let (lead, word) = words(&folded).next()?;
         let is_email = !has_space && value.find('@').is_some_and(|at| at > 0);
         // IDs that differ only in case can belong to different people.

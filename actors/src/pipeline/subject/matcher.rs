@@ -185,7 +185,8 @@ impl Subject {
 
     /// Returns whether a text of unknown structure identifies the subject.
     pub fn text(&self, bytes: &[u8]) -> bool {
-        let (text, mut is_hit) = (String::from_utf8_lossy(bytes), false);
+        let text = String::from_utf8_lossy(bytes);
+        let mut is_hit = false;
         let mut check = |text: &str| {
             self.occurrences(text, true, &mut |term, fit| {
                 is_hit |= match term.scope {

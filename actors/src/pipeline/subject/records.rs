@@ -136,7 +136,8 @@ impl Pipeline {
     pub fn erase(&self, rows: &RecordBatch, hits: &[bool]) -> Result<RecordBatch, ArrowError> {
         let is_marker = self.has_positional_keys && column(rows, "_source_key")?.null_count() == 0;
         let operation = if is_marker { RecordOperation::Absent } else { RecordOperation::Upsert };
-        let (hits, mut columns) = (BooleanArray::from(hits.to_vec()), Vec::new());
+        let hits = BooleanArray::from(hits.to_vec());
+        let mut columns = Vec::new();
         for (field, old) in rows.schema_ref().fields().iter().zip(rows.columns()) {
             let set = |text: &str| {
                 let value = cast(&StringArray::from(vec![text]), old.data_type())?;
@@ -248,7 +249,8 @@ impl Pipeline {
         for ((offset, name), key) in offsets.values().iter().zip(names).zip(keys) {
             let Some(&row) = places.get(offset) else { continue };
             is_mapped[row] = true;
-            let (raw, text) = (input.payload.value(row), json.value(row));
+            let raw = input.payload.value(row);
+            let text = json.value(row);
             let is_object = text.trim_start().starts_with('{')
                 && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok();
             hits[row] |= !is_object && subject.text(raw);

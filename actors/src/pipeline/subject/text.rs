@@ -95,7 +95,8 @@ pub(super) fn scalars(json: &str, visit: &mut dyn FnMut(&[Cow<'_, str>], &str)) 
 /// letters hold personal data too.
 pub(super) fn located_scalars(json: &str, visit: &mut dyn FnMut(&Scalar<'_>)) {
     const PUNCTUATION: &[u8] = b"{}[],:\" \t\r\n";
-    let (bytes, mut at) = (json.as_bytes(), 0);
+    let bytes = json.as_bytes();
+    let mut at = 0;
     let mut path: Vec<Cow<'_, str>> = Vec::new();
     let mut objects = Vec::new();
     while let Some(byte) = bytes.get(at) {

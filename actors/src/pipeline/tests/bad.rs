@@ -112,15 +112,16 @@ fn with_keys(count: usize, more: &str) -> String {
 #[test]
 fn many_keys_do_not_take_quadratic_time() {
     let cpu_time = |records: usize| {
-        let (pipeline, records) =
-            (shop(), vec![with_keys(100_000 / records, r#","k7":2"#); records]);
+        let pipeline = shop();
+        let records = vec![with_keys(100_000 / records, r#","k7":2"#); records];
         let started = cpu_time::ThreadTime::now();
         let output = run(&pipeline, &records);
         assert_eq!(cell(&output.entities[0].rows, "_flags", 0), "[duplicate_keys]");
         started.elapsed()
     };
     // Both have as many keys in total. A quadratic scan would make the ratio about 200.
-    let (many, one) = (cpu_time(200), cpu_time(1));
+    let many = cpu_time(200);
+    let one = cpu_time(1);
     assert!(one < many * 15, "one record took {one:?}, and 200 records {many:?}");
 }
 

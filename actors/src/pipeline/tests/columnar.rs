@@ -42,7 +42,8 @@ fn compare(pack: &str, batch: &RawBatch) -> bool {
     consistent(&fast);
     assert!(!slow.is_columnar);
     assert_eq!((&fast.quality, &fast.dead_letters), (&slow.quality, &slow.dead_letters));
-    let (a, b) = (&fast.entities[0], &slow.entities[0]);
+    let a = &fast.entities[0];
+    let b = &slow.entities[0];
     assert_eq!((&a.rows, &a.keys, &a.content_hash), (&b.rows, &b.keys, &b.content_hash));
     assert_eq!((&a.versions, &a.operations, &a.missing), (&b.versions, &b.operations, &b.missing));
     let rest = |e: &EntityBatch| format!("{:?} {:?} {:?}", e.counts, e.profile, e.rejected);
@@ -210,8 +211,8 @@ fn columns_that_need_the_scanner_fall_back() {
 
 #[test]
 fn packs_that_need_the_scanner_fall_back() {
-    let (lines, cells) =
-        (csv_batch(&["id", "total"], COMMA, &["a,1.500"]), carried("total", "1.500"));
+    let lines = csv_batch(&["id", "total"], COMMA, &["a,1.500"]);
+    let cells = carried("total", "1.500");
     let formatted = PACK.replace("$.total", "$.total, format: '1.234,56'");
     assert!(compare(&formatted, &lines) && !compare(&formatted, &cells));
     for pack in [

@@ -87,7 +87,8 @@ fn steps(mut array: ArrayRef, segments: &[Segment]) -> Result<Option<ArrayRef>, 
             },
             Segment::Index(n) => match array.as_list_opt::<i32>() {
                 Some(list) => nth(list, |list, row| {
-                    let (start, end) = (list.value_offsets()[row], list.value_offsets()[row + 1]);
+                    let start = list.value_offsets()[row];
+                    let end = list.value_offsets()[row + 1];
                     (start as usize + n < end as usize).then(|| start as usize + n)
                 })?,
                 None => return Ok(None),

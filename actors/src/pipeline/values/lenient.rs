@@ -65,14 +65,16 @@ pub fn strip_currency(text: &str) -> Option<String> {
     let mut text = plain.trim();
     let mut negative = false;
     if let Some(inner) = text.strip_prefix('(').and_then(|t| t.strip_suffix(')')) {
-        (text, negative) = (inner.trim(), true);
+        text = inner.trim();
+        negative = true;
     }
     let is_minus = |c: char| matches!(c, '-' | '−');
     let is_number =
         |c: char| c.is_ascii_digit() || matches!(c, '.' | ',') || is_minus(c) || c == '+';
     let from = text.find(is_number)?;
     let to = text.rfind(is_number)? + text[text.rfind(is_number)?..].chars().next()?.len_utf8();
-    let (before, after) = (text[..from].trim(), text[to..].trim());
+    let before = text[..from].trim();
+    let after = text[to..].trim();
     let mut number = text[from..to].trim();
     if !(is_currency(before) && (is_currency(after) || after == "%" && before.is_empty())) {
         return None;
@@ -114,7 +116,8 @@ pub fn number(text: &str, whole: bool) -> Option<LenientValue> {
     }
     let bare = strip_currency(text)?;
     let (sign, digits) = bare.strip_prefix('-').map_or(("", bare.as_str()), |rest| ("-", rest));
-    let (points, commas) = (digits.matches('.').count(), digits.matches(',').count());
+    let points = digits.matches('.').count();
+    let commas = digits.matches(',').count();
     let last = |mark| digits.rfind(mark);
     let point = match (points, commas) {
         (0, 0) => None,
@@ -141,7 +144,8 @@ pub fn number(text: &str, whole: bool) -> Option<LenientValue> {
     let marks: Vec<char> = groups.chars().filter(|c| is_mark(*c)).collect();
     let is_digits = |part: &str| part.bytes().all(|b| b.is_ascii_digit());
     // Lakhs and crores have groups of two before the last one.
-    let (last, middle) = (parts.last()?, parts.get(1..parts.len() - 1).unwrap_or_default());
+    let last = parts.last()?;
+    let middle = parts.get(1..parts.len() - 1).unwrap_or_default();
     let fits = parts.len() == 1
         || last.len() == 3
             && (1..=3).contains(&parts[0].len())

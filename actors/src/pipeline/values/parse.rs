@@ -68,7 +68,8 @@ pub fn decimal(text: &str, precision: u8, scale: i8) -> Result<Option<i128>, Unr
 
 /// Parses the common case in 64 bits: unsigned digits with an optional point that fit their type.
 fn short_decimal(text: &[u8], precision: u8, scale: i8) -> Option<i64> {
-    let (mut value, mut places) = (0_i64, None);
+    let mut value = 0_i64;
+    let mut places = None;
     for (at, byte) in text.iter().enumerate() {
         match *byte {
             b'0'..=b'9' if at < 18 => value = value * 10 + i64::from(byte - b'0'),
@@ -187,7 +188,8 @@ fn offset(text: &[u8]) -> Option<i64> {
         [_, _, _, _] => rest.split_at(2),
         _ => return None,
     };
-    let (hours, minutes) = (digits(hours)?, digits(minutes)?);
+    let hours = digits(hours)?;
+    let minutes = digits(minutes)?;
     (hours <= 23 && minutes <= 59).then_some(sign * (hours * 3_600 + minutes * 60))
 }
 
@@ -225,7 +227,8 @@ pub fn timestamp(text: &str) -> Result<Option<i64>, Unreadable> {
     if b.len() < 5 || b[2] != b':' {
         return Err(wrong);
     }
-    let (h, mi) = (digits(&b[..2]).ok_or(wrong)?, digits(&b[3..5]).ok_or(wrong)?);
+    let h = digits(&b[..2]).ok_or(wrong)?;
+    let mi = digits(&b[3..5]).ok_or(wrong)?;
     let (s, mut at) = match b.get(5) {
         Some(b':') => (b.get(6..8).and_then(digits).ok_or(wrong)?, 8),
         _ => (0, 5),

@@ -124,7 +124,8 @@ fn list(
     } else {
         text_lists(batch, path, &Arc::new(Field::new_list_field(DataType::Utf8, true)))?
     };
-    let (text, offsets) = (lists.values().as_string::<i32>(), lists.value_offsets());
+    let text = lists.values().as_string::<i32>();
+    let offsets = lists.value_offsets();
     let element = FieldDef { kind: def.kind.element(), on_error: OnError::Reject, ..def.clone() };
     let values: ArrayRef = match element.kind {
         // A scalar's rounding would need a flag on the row.

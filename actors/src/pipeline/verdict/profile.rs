@@ -67,8 +67,8 @@ fn magnitude(column: &ArrayRef) -> Option<Magnitude> {
             Magnitude::of(rows.map(|at| numbers.value(at)))
         }
         DataType::Decimal128(_, scale) => {
-            let (numbers, unit) =
-                (column.as_primitive::<Decimal128Type>(), 10f64.powi((*scale).into()));
+            let numbers = column.as_primitive::<Decimal128Type>();
+            let unit = 10f64.powi((*scale).into());
             Magnitude::of(rows.map(|at| numbers.value(at) as f64 / unit))
         }
         _ => return None,
@@ -87,7 +87,9 @@ fn nulls(column: &ArrayRef, upserts: Option<&BooleanBuffer>) -> usize {
 
 /// Collects a column's distinct values, with a fast path for runs of equal values.
 fn distinct(texts: &StringArray) -> Distinct {
-    let (mut seen, mut bytes, mut last): (Vec<&str>, usize, usize) = (Vec::new(), 0, 0);
+    let mut seen: Vec<&str> = Vec::new();
+    let mut bytes: usize = 0;
+    let mut last: usize = 0;
     for value in texts.iter().flatten() {
         if seen.get(last) == Some(&value) {
             continue;

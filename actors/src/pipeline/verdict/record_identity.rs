@@ -129,8 +129,9 @@ fn composite_keys(
     prefix: &str,
     parts: &[StringArray],
 ) -> Result<StringArray, ArrowError> {
-    let (mut keys, mut values, mut key) =
-        (BinaryBuilder::new(), Vec::<&str>::new(), Vec::<u8>::new());
+    let mut keys = BinaryBuilder::new();
+    let mut values = Vec::<&str>::new();
+    let mut key = Vec::<u8>::new();
     for row in 0..r.json.len() {
         values.clear();
         key.clear();

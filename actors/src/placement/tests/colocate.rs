@@ -5,7 +5,8 @@ use super::*;
 /// Gives each tenant a shard that feeds a bucket, both at the given nodes, and returns their nodes
 /// after one round. A second round must move nothing.
 fn placed(nodes: Vec<PlacementNode>, at: &[[Option<u64>; 2]], is_busy: bool) -> Vec<[u64; 2]> {
-    let (mut units, mut feeds) = (Vec::new(), Vec::new());
+    let mut units = Vec::new();
+    let mut feeds = Vec::new();
     for (n, at) in (1..).zip(at) {
         let reader = PlacementUnit { at: at[0].map(NodeId), ..shard(n, n, 1.0) };
         let merger = PlacementUnit { at: at[1].map(NodeId), ..bucket(0, n, 1.0) };

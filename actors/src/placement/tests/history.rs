@@ -83,7 +83,8 @@ proptest! {
 
     #[test]
     fn rules_hold_over_any_history(events in prop::collection::vec(event(), 1..16), limit in 1usize..20) {
-        let (mut problem, mut next) = (Problem::default(), 0);
+        let mut problem = Problem::default();
+        let mut next = 0;
         for event in events {
             happen(&mut problem, event, &mut next);
             let first = solve(&problem, limit);

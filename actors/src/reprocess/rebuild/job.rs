@@ -171,7 +171,8 @@ pub(super) async fn rebuild_some_keys(
         scope = extended;
     }
     context.kept_upto = scope.kept_upto;
-    (job.rebuild, job.scope) = (Rebuild::new(context.clone()), Some(scope));
+    job.rebuild = Rebuild::new(context.clone());
+    job.scope = Some(scope);
     job.follow(live.watermark).await?;
     let Some(scope) = job.scope.take() else { return Ok(None) };
     let (made, _) = job.rebuild.finish().await?;
@@ -186,7 +187,8 @@ pub(super) fn read_unchanged(
     services: &Services,
     requested: &Table,
 ) -> Result<(Table, BucketState), WorkError> {
-    let (view, name) = (services.catalog.view(), &requested.name);
+    let view = services.catalog.view();
+    let name = &requested.name;
     // Never commit with the epoch of another node, whose merge still uses the old files.
     if !view.merges(services.node, requested.id)? {
         return Err(WorkError::Superseded(format!("{name} was reassigned to another node")));
@@ -297,7 +299,8 @@ pub(crate) fn rebuild_context(
     let mut table = table.clone();
     if let Some((revision, spec)) = revision.zip(specs.iter().find(|spec| spec.name == table.name))
     {
-        (table.pack, table.lookups) = (Some(revision.pack.clone()), spec.lookups.clone());
+        table.pack = Some(revision.pack.clone());
+        table.lookups = spec.lookups.clone();
         table.schema_ipc.clone_from(&spec.schema_ipc);
     }
     let mut context = silver_context(services, &table, state.bucket, state.epoch)?;
@@ -414,7 +417,8 @@ impl Job {
 
     /// Merges commits until the rest can be merged under the lock.
     pub async fn catch_up(&mut self) -> Result<(), WorkError> {
-        let (services, table) = (Arc::clone(&self.services), self.table.id);
+        let services = Arc::clone(&self.services);
+        let table = self.table.id;
         let watermark = || read(&services, table).map(|(_, state)| state.watermark);
         while self.follow(watermark()?).await? > MAX_LOCKED_COMMITS {}
         Ok(())
@@ -443,9 +447,11 @@ impl Job {
     #[boxed]
     async fn follow(&mut self, watermark: CommitSeq) -> Result<usize, WorkError> {
         let watermark = watermark.max(self.missed);
-        let (services, table, from) = (&self.services, &self.table, self.progress.commit);
-        let (pack, scope) =
-            (services.packs.pack(&services.catalog, &self.pack)?, self.scope.take());
+        let services = &self.services;
+        let table = &self.table;
+        let from = self.progress.commit;
+        let pack = services.packs.pack(&services.catalog, &self.pack)?;
+        let scope = self.scope.take();
         let mut reader =
             Reader::new(services, table, &pack, &self.selection, scope.as_ref(), from, watermark);
         let mut taken = 0;
@@ -475,7 +481,8 @@ impl Job {
             taken += 1;
         }
         drop(reader);
-        (self.scope, self.progress.commit) = (scope, watermark.max(from));
+        self.scope = scope;
+        self.progress.commit = watermark.max(from);
         Ok(taken)
     }
 }

@@ -68,7 +68,8 @@ pub async fn watch(services: Arc<Services>) {
     let mut failed: HashMap<TableId, (Instant, i64)> = HashMap::new();
     // Whether a transaction waits for each running rebuild, and its tenant.
     let mut running: HashMap<TableId, (bool, TenantId)> = HashMap::new();
-    let (mut known, mut jobs) = (ByTenant::default(), FuturesUnordered::new());
+    let mut known = ByTenant::default();
+    let mut jobs = FuturesUnordered::new();
     loop {
         changed.borrow_and_update();
         let wanted = wanted(&services, &mut known).unwrap_or_else(|e| {
@@ -140,8 +141,8 @@ async fn attempt(services: &Arc<Services>, table: Table, is_reported: bool) -> (
     tracing::warn!(table = table.name, error = %e, "rebuild failed");
     let open = services.catalog.view().transaction_on(table.tenant_id, &table.name);
     if let Ok(Some(OpenOperation { id, revision: Some(_), failure: None, .. })) = open {
-        let (of, step) =
-            ((table.tenant_id, table.name.as_str(), id), OperationStep::Fail(e.to_string()));
+        let of = (table.tenant_id, table.name.as_str(), id);
+        let step = OperationStep::Fail(e.to_string());
         if let Err(e) = services.propose_step("node", of, step).await {
             tracing::warn!(error = %e, "failed to end a transaction; will retry its rebuild");
         }
@@ -196,7 +197,8 @@ pub fn failure(view: &View<'_>, table: &Table) -> Result<Option<String>, Error> 
             ("rebuild_incomplete", previous.unwrap_or(table.created_at))
         }
     };
-    let (first, last) = ((table.tenant_id, since as u64), (table.tenant_id, u64::MAX));
+    let first = (table.tenant_id, since as u64);
+    let last = (table.tenant_id, u64::MAX);
     let mut alerts = view.between::<Alerts>(&first, &last, usize::MAX)?.into_iter();
     let found = alerts.find(|(_, alert)| alert.kind == kind && alert.subject == table.name);
     Ok(found.map(|(_, alert)| alert.message))

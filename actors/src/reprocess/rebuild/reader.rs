@@ -131,11 +131,13 @@ impl<'a> Reader<'a> {
             }
             let records: u64 = offsets.iter().map(|(_, count)| count).sum();
             if records > 0 {
-                let (bytes, mut task) =
-                    (commit.counts.bytes / commit.counts.read.max(1) * records, JoinSet::new());
-                let (pack, entity) = (self.pack.hash().to_owned(), self.table.subject.clone());
+                let bytes = commit.counts.bytes / commit.counts.read.max(1) * records;
+                let mut task = JoinSet::new();
+                let pack = self.pack.hash().to_owned();
+                let entity = self.table.subject.clone();
                 let request = Request { commit, offsets, pack, entity, bytes };
-                let (slots, pack) = (Arc::clone(&self.slots), Arc::clone(self.pack));
+                let slots = Arc::clone(&self.slots);
+                let pack = Arc::clone(self.pack);
                 let options = &self.services.options;
                 // The transfer of a small commit would take longer than its validation.
                 let is_large =
@@ -158,7 +160,9 @@ async fn validate_anywhere(
     pack: Arc<Pack>,
     request: Request,
 ) -> Result<Validated, WorkError> {
-    let (services, tenant, request) = (&slots.services, slots.tenant, &request);
+    let services = &slots.services;
+    let tenant = slots.tenant;
+    let request = &request;
     let there = |node| async move {
         let Some(mut call) = open(services, node, tenant, Task::Revalidate, request).await? else {
             return Ok(None);

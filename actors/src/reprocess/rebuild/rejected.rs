@@ -65,7 +65,8 @@ impl RejectedRecords {
         if services.catalog.view().get::<Packs>(&before.to_owned())?.is_none() {
             return Ok(());
         }
-        let (mut known, mut taken) = (RoaringTreemap::new(), Ok(()));
+        let mut known = RoaringTreemap::new();
+        let mut taken = Ok(());
         let validators = [services.packs.pack(&services.catalog, before)?];
         revalidate_all(
             services,
@@ -98,7 +99,8 @@ impl RejectedRecords {
         table: &Table,
         pack: &str,
     ) -> Result<(), WorkError> {
-        let (tenant, now) = (table.tenant_id, now_us());
+        let tenant = table.tenant_id;
+        let now = now_us();
         let validators = [services.packs.pack(&services.catalog, pack)?];
         self.begun.get_or_insert_with(Instant::now);
         for (seq, offsets) in &self.commits[self.written..] {
@@ -174,7 +176,9 @@ impl RejectedRecords {
         live: &BucketState,
     ) -> Result<[Vec<DataFile>; 2], WorkError> {
         if self.begun.is_some_and(|begun| begun.elapsed() > MAX_FILE_AGE) {
-            (self.written, self.letters, self.quality) = (0, None, None);
+            self.written = 0;
+            self.letters = None;
+            self.quality = None;
             self.full.clear();
         }
         self.write(services, table, pack).await?;

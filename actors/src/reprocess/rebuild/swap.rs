@@ -41,8 +41,8 @@ pub(crate) async fn differences(
     }
     let mut readable = live.clone();
     readable.files.retain(|file| !context.lost_files.contains(&file.id));
-    let (live, made) =
-        (Side { context: &before, state: &readable }, Side { context: &after, state: made });
+    let live = Side { context: &before, state: &readable };
+    let made = Side { context: &after, state: made };
     match patch {
         Some(patch) => patch.write_differences(live, made, sorting).await,
         None => write_differences(live, made, sorting, &mut |_, _| ()).await,
@@ -118,7 +118,8 @@ impl Built {
         (differences, changes): Changes,
     ) -> Result<Staged, WorkError> {
         let Self { table, pack, live, made, rejected, records, .. } = self;
-        let (refused, is_partial) = (rejected.records, partial.is_some());
+        let refused = rejected.records;
+        let is_partial = partial.is_some();
         let [quality, dead_letters] = rejected.finish(services, &table, &pack, &live).await?;
         let effect = differences.effect(made.live_rows);
         let whole = CommitRebuild {
@@ -161,7 +162,8 @@ impl Staged {
         for own in [self].into_iter().chain(children) {
             let Self { table, effect, records, refused, is_partial: partial, .. } = own;
             let Effect { inserted, updated, deleted, unchanged, .. } = effect;
-            let (name, rows) = (&table.name, inserted + updated + unchanged);
+            let name = &table.name;
+            let rows = inserted + updated + unchanged;
             tracing::info!(table = name, inserted, updated, deleted, "rebuilt table swapped in");
             tracing::info!(table = name, records, refused, rows, partial, "table rebuilt");
             if refused > 0 {

@@ -84,7 +84,8 @@ async fn waiting_requests(services: &Services, tenant: TenantId) -> Result<Vec<S
             continue;
         };
         // A position names the requests that are in Bronze and are being deleted.
-        let (view, mut is_ingested) = (services.catalog.view(), false);
+        let view = services.catalog.view();
+        let mut is_ingested = false;
         for (_, id) in view.scan::<SourceShards>(&(tenant, connector))? {
             let position = view.get::<Shards>(&id)?.and_then(|shard| shard.position);
             is_ingested |= position.is_some_and(|position| position.0.contains(name));
@@ -151,7 +152,8 @@ impl LogPart {
         let Some(period) = period.filter(|_| is_log_kept(self.day)) else { return Ok(false) };
         let mut left: u64 = period.counts.values().map(|count| count.accesses).sum();
         for number in 0..self.number {
-            let (store, key) = (&services.store, Self { number, ..self }.key());
+            let store = &services.store;
+            let key = Self { number, ..self }.key();
             let open = async { FileReader::open(store, &key, store.head(&key).await?.size).await };
             match open.await {
                 Err(e) if e.is_lost() => return Ok(false),

@@ -36,7 +36,8 @@ impl Located {
     /// Reads the whole object from the store.
     #[boxed]
     pub async fn fault(&self, services: &Services) -> Result<Option<Fault>, Error> {
-        let (store, path) = (&services.store, self.damage.path.as_str());
+        let store = &services.store;
+        let path = self.damage.path.as_str();
         Ok(match self.expected {
             Expected::Size(size) => check(store, path, Some(size)).await?,
             Expected::Present => check(store, path, None).await?,
@@ -106,7 +107,8 @@ fn outside_tables(
         _ if is_iceberg(kind) => {
             let found = publication_of(view, damage.tenant, &damage.path)?;
             found.filter(|of| of.announced.is_some()).map(|of| {
-                (damage.table, damage.contents) = (of.table, Contents::Publication);
+                damage.table = of.table;
+                damage.contents = Contents::Publication;
                 Expected::Present
             })
         }
@@ -179,7 +181,9 @@ fn in_catalog(
     if let Some(manifest) =
         view.get::<Manifests>(&(table.id, 0, id))?.filter(|of| of.ended.is_none())
     {
-        let (files, layer, name) = (manifest.files, table.layer, &table.name);
+        let files = manifest.files;
+        let layer = table.layer;
+        let name = &table.name;
         damage.contents = Contents::FileList;
         damage.loss = underivable(&format!("the list of {files} files of {layer}.{name}"));
         return Ok(Some(Expected::Crc(manifest.crc)));
@@ -222,7 +226,8 @@ fn classify(
             "{count} records of {name}, from offset {first} of shard {shard}"
         ));
     } else {
-        let (rows, partition) = (entry.file.visible_rows(), &entry.file.partition);
+        let rows = entry.file.visible_rows();
+        let partition = &entry.file.partition;
         damage.loss = underivable(&format!("{rows} rows of {name} in partition {partition}"));
     }
     Ok(())

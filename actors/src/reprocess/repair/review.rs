@@ -75,7 +75,8 @@ pub(crate) async fn review_sources(services: &Services, tenant: TenantId) -> Res
 }
 
 async fn review(services: &Services, damage: &Damage, probe: &mut Probe) -> Result<(), Error> {
-    let (key, mut loss) = (damage.key(), None);
+    let key = damage.key();
+    let mut loss = None;
     let is_resolved = if damage.contents == Contents::Publication {
         // Recording the damage withdrew the table.
         let found = publication_of(&services.catalog.view(), damage.tenant, &damage.path)?;

@@ -89,7 +89,8 @@ pub(super) async fn watch(services: &Arc<Services>) {
 /// Returns the delay before the next attempt. An error does not count against the budget.
 async fn attempt(services: &Arc<Services>, table: &Table) -> Result<Duration, Error> {
     let mut retry = Retry::new(services);
-    let (shared, id) = (Arc::clone(services), table.id);
+    let shared = Arc::clone(services);
+    let id = table.id;
     let work = Box::pin(async move { repair(&shared, id).await });
     let Err(e) = services.work.clone().of_tenant(table.tenant_id, work).await else {
         return Ok(Duration::ZERO);
@@ -133,7 +134,8 @@ async fn reindex(services: &Arc<Services>, id: TableId) -> Result<(), WorkError>
     let context = silver_context(services, &table, 0, live.epoch)?;
     let paths: HashSet<String> = damaged(services, &table)?.into_iter().map(|of| of.path).collect();
     let remains = Remains::of(&context, &live, &paths, &paths, &Retained::new()).await?;
-    let (runs, omitted) = (remains.state.index, Vec::from_iter(paths));
+    let runs = remains.state.index;
+    let omitted = Vec::from_iter(paths);
     let command = DamageCommand::Reindex { table: id, version: table.version, runs, omitted };
     Ok(propose(services, command).await?)
 }
@@ -293,7 +295,8 @@ impl Replay<'_> {
     async fn over_remains(&self, retained: &Retained) -> Result<Reproduction, WorkError> {
         let Self { services, table, live, context, selection } = *self;
         examine(services, table.id).await?;
-        let (mut paths, mut unindexed) = (HashSet::new(), HashSet::new());
+        let mut paths = HashSet::new();
+        let mut unindexed = HashSet::new();
         for Damage { path, is_unindexed, .. } in damaged(services, table)? {
             if is_unindexed {
                 unindexed.insert(path.clone());
@@ -326,7 +329,8 @@ impl Replay<'_> {
         lacks_rows: bool,
     ) -> Result<Reproduction, WorkError> {
         let Self { services, table, live, context, selection } = *self;
-        let (mut rebuild, mut doubt) = (Box::new(Rebuild::new(context.clone())), None);
+        let mut rebuild = Box::new(Rebuild::new(context.clone()));
+        let mut doubt = None;
         let lacks_records = carry.is_some();
         if let Some(carry) = carry {
             rebuild.carry(carry).await?;

@@ -150,8 +150,10 @@ impl<'a> Affected<'a> {
                 test()
             }
         };
-        let (rows, is_shown) = (&accepted.rows, self.alteration.shows_fields(self.old.entity()));
-        let (extra, flags) = (&rows["_extra"], rows["_flags"].as_list::<i32>());
+        let rows = &accepted.rows;
+        let is_shown = self.alteration.shows_fields(self.old.entity());
+        let extra = &rows["_extra"];
+        let flags = rows["_flags"].as_list::<i32>();
         for (row, offset) in
             rows["_address_offset"].as_primitive::<Int64Type>().values().iter().enumerate()
         {

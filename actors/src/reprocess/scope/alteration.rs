@@ -117,7 +117,8 @@ impl Alteration {
         if !is_comparable {
             return None;
         }
-        let (mut me, mut added) = (Self::default(), Vec::from_iter(new.fields()));
+        let mut me = Self::default();
+        let mut added = Vec::from_iter(new.fields());
         for (was, is) in old.key_paths().zip(new.key_paths()) {
             me.compare_paths(was, is)?;
         }
@@ -129,7 +130,8 @@ impl Alteration {
             }
             me.compare_paths(was, is)?;
         }
-        let (was_read, is_read) = (read_paths(old), read_paths(new));
+        let was_read = read_paths(old);
+        let is_read = read_paths(new);
         for was in old.fields() {
             let successor = successors.get(&was.name)?.as_ref();
             if successor != Some(&was.name) {

@@ -45,7 +45,8 @@ impl Change<'_> {
                     let shard = ShardId(shards.value(row) as u64);
                     let address = RecordAddress { shard, offset: offsets.value(row) as u64 };
                     if scope.expired.contains(address) {
-                        let (within, key) = (scopes.value(row), keys.value(row));
+                        let within = scopes.value(row);
+                        let key = keys.value(row);
                         let id =
                             record_id(table.tenant_id, &table.subject, within, key, &mut scratch);
                         scope.keys.push(id);

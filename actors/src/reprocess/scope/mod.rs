@@ -267,7 +267,8 @@ impl Change<'_> {
             }
         }
         after.superseded_differently(&before, services, table, |at| records.insert(at)).await?;
-        let (mut invalid, mut commits) = (Search::new(services, table).await?, self.commits(from));
+        let mut invalid = Search::new(services, table).await?;
+        let mut commits = self.commits(from);
         let mut altered: HashMap<String, Affected<'_>> = HashMap::new();
         while let Some(commit) = commits.next_where(|c, t| is_of(c, t) || feeds(c, t)).await? {
             let merged = before.offsets(&commit);
@@ -278,8 +279,8 @@ impl Change<'_> {
                 is_of(&commit, table) && feeds(&commit, table) && commit.seq >= revised_from;
             let old = self.producer(&commit)?.filter(|_| is_regular && records.count() <= limit);
             let Some(old) = old else { return Ok(None) };
-            let (hash, kept) =
-                (old.pack.hash().to_owned(), after.withdrawn.exclude(commit.shard, &merged));
+            let hash = old.pack.hash().to_owned();
+            let kept = after.withdrawn.exclude(commit.shard, &merged);
             if hash == self.pack.hash() || kept.is_empty() && keeps_keys(old.entity(), new.entity())
             {
                 continue;
@@ -308,7 +309,8 @@ impl Change<'_> {
     /// Reads the keys that the touched records have had or will have.
     #[boxed]
     async fn read_keys(&self, scope: &mut Scope) -> Result<(), WorkError> {
-        let (mut source_keys, mut commits) = (BTreeSet::new(), self.commits(CommitSeq(0)));
+        let mut source_keys = BTreeSet::new();
+        let mut commits = self.commits(CommitSeq(0));
         let entity = self.table.subject.as_str();
         scope.keys.clear();
         self.add_expired_keys(scope, &mut source_keys).await?;
@@ -344,8 +346,10 @@ impl Change<'_> {
         from: CommitSeq,
         scope: &mut Scope,
     ) -> Result<(), WorkError> {
-        let (Self { services, table, .. }, keys) = (self, Arc::clone(&scope.source_keys));
-        let (mut search, mut commits) = (Search::new(services, table).await?, self.commits(from));
+        let Self { services, table, .. } = self;
+        let keys = Arc::clone(&scope.source_keys);
+        let mut search = Search::new(services, table).await?;
+        let mut commits = self.commits(from);
         while let Some(commit) = commits.next().await? {
             let offsets = self.selection.offsets(&commit);
             if offsets.is_empty() || keys.is_empty() || scope.records.count() > MAX_RECORDS {
@@ -394,10 +398,10 @@ pub(crate) async fn read_differently(
     let Some(alteration) = Alteration::between(old.entity(), new.entity(), &same) else {
         return Ok(None);
     };
-    let (mut affected, mut found) =
-        (Affected::new(services, table, old, alteration), Addresses::default());
-    let (mut invalid, mut commits) =
-        (Search::new(services, table).await?, Commits::of(services, table)?);
+    let mut affected = Affected::new(services, table, old, alteration);
+    let mut found = Addresses::default();
+    let mut invalid = Search::new(services, table).await?;
+    let mut commits = Commits::of(services, table)?;
     let withdrawn = services.catalog.view().withdrawn_from(table)?;
     while let Some(commit) = commits.next().await? {
         let offsets = withdrawn.exclude(commit.shard, &offsets_of(&commit));

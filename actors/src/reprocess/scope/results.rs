@@ -65,8 +65,9 @@ pub(super) struct Search<'a> {
 
 impl<'a> Search<'a> {
     pub async fn new(services: &'a Services, table: &'a Table) -> Result<Self, WorkError> {
-        let (catalog, mut files, mut stored) =
-            (&services.catalog, Vec::new(), RoaringTreemap::new());
+        let catalog = &services.catalog;
+        let mut files = Vec::new();
+        let mut stored = RoaringTreemap::new();
         let results =
             catalog.view().table_by_name(table.tenant_id, Layer::System, "data_quality_results")?;
         if let Some(results) = results {
@@ -118,7 +119,8 @@ impl<'a> Search<'a> {
         while found.count() <= limit {
             while tasks.len() < CONCURRENCY {
                 let Some(entry) = self.files.pop() else { break };
-                let (store, entity) = (self.services.store.clone(), self.table.subject.clone());
+                let store = self.services.store.clone();
+                let entity = self.table.subject.clone();
                 tasks.spawn(search_file(store, entry.file, entity, wanted.clone()));
             }
             let Some(done) = tasks.join_next().await else { break };

@@ -36,7 +36,8 @@ impl Verification<'_> {
         let id = u64::from(rand::random::<u32>());
         let request = StreamChange::Request(Recopy { id, ranges });
         catalog.propose(self.principal, Command::NoteStream(self.key(), request)).await?;
-        let (run, started) = (self.complete(id).await?, Instant::now());
+        let run = self.complete(id).await?;
+        let started = Instant::now();
         while self.is_rebuilding()? {
             if started.elapsed() > REBUILD_WAIT {
                 return Err(WorkError::restart("its table is still being rebuilt"));
@@ -55,7 +56,8 @@ impl Verification<'_> {
     }
 
     async fn complete(&self, request: u64) -> Result<Run, WorkError> {
-        let (mut id, mut progressed) = (self.open_run().await?, Instant::now());
+        let mut id = self.open_run().await?;
+        let mut progressed = Instant::now();
         loop {
             tokio::time::sleep(POLL).await;
             let (state, waits, run) = {
@@ -97,7 +99,8 @@ impl Verification<'_> {
         if let Some(run) = open()? {
             return Ok(run);
         }
-        let (mode, scope) = (RunMode::Batch, RunScope::Incremental);
+        let mode = RunMode::Batch;
+        let scope = RunScope::Incremental;
         let start =
             crate::runs::start(services, principal, record, Some(stream), mode, scope, "verify");
         match Box::pin(start).await {

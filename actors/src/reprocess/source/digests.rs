@@ -138,7 +138,8 @@ impl Digests {
             if is_live(row) && self.shards.contains(&shards.value(row)) {
                 let key = Recopy::hash(keys.value(row));
                 let (count, sum) = &mut self.ranges[usize::from(Recopy::range(key))][side];
-                (*count, *sum) = (*count + 1, sum.wrapping_add(content));
+                *count = *count + 1;
+                *sum = sum.wrapping_add(content);
                 self.push(key, content as u64, side)?;
             }
         }
@@ -154,7 +155,8 @@ impl Digests {
     pub fn compare(self) -> Result<Comparison, WorkError> {
         let Self { ranges, rows, mut found, .. } = self;
         let total = |side: usize| ranges.iter().map(|range| range[side].0).sum::<u64>();
-        (found.source_rows, found.silver_rows) = (total(SOURCE), total(SILVER));
+        found.source_rows = total(SOURCE);
+        found.silver_rows = total(SILVER);
         if ranges.iter().all(|[source, silver]| source == silver) {
             return Ok(found);
         }
@@ -164,7 +166,8 @@ impl Digests {
             let mut sides = [(0_u64, 0_u64); 3];
             while let Some(digest) = next.filter(|digest| digest >> 64 == key) {
                 let (count, sum) = &mut sides[digest as usize & 3];
-                (*count, *sum) = (*count + 1, sum.wrapping_add(digest as u64 >> 2));
+                *count = *count + 1;
+                *sum = sum.wrapping_add(digest as u64 >> 2);
                 next = sorted.pop().map_err(failed)?;
             }
             let [source, silver, skipped] = sides;

@@ -102,7 +102,8 @@ impl Verification<'_> {
     }
 
     async fn compare(&self, run: &Run) -> Result<Vec<Comparison>, WorkError> {
-        let (Services { catalog, packs, options, .. }, shard) = (&**self.services, self.shard()?);
+        let Services { catalog, packs, options, .. } = &**self.services;
+        let shard = self.shard()?;
         let pipeline = Arc::new(packs.pipeline(catalog, &shard, run)?);
         let pack = packs.pack(catalog, pipeline.pack_hash())?;
         let replaced = catalog.view().replaced_shards(shard.id)?;
@@ -139,7 +140,8 @@ impl Verification<'_> {
 
     /// Lists the files of each table.
     fn snapshots(&self, tables: &[Digests], pack: &str) -> Result<Vec<TableSnapshot>, WorkError> {
-        let (view, mut files) = (self.services.catalog.view(), Vec::new());
+        let view = self.services.catalog.view();
+        let mut files = Vec::new();
         for digests in tables {
             let table =
                 view.table_by_name(self.record.tenant_id, Layer::Silver, digests.table())?;
@@ -165,7 +167,8 @@ impl Verification<'_> {
             scan: 0,
             offset: 0,
         };
-        let (mut reader, mut progressed) = (self.source.open(sample).await?, Instant::now());
+        let mut reader = self.source.open(sample).await?;
+        let mut progressed = Instant::now();
         loop {
             let fetched = match reader.ready().await? {
                 Some(fetched) => fetched,
@@ -174,7 +177,8 @@ impl Verification<'_> {
             match fetched {
                 Fetch::Batch(batch) => {
                     let people = crate::services::erased::people(self.services, shard.tenant_id)?;
-                    let (pipeline, shard) = (Arc::clone(pipeline), shard.id);
+                    let pipeline = Arc::clone(pipeline);
+                    let shard = shard.id;
                     tables = update(tables, move |tables| {
                         let mut output = pipeline.normalise(&batch, shard, 0, 0)?;
                         if let Some(people) = people {
@@ -201,7 +205,8 @@ impl Verification<'_> {
         stored: &Schema,
         mut table: Digests,
     ) -> Result<Digests, WorkError> {
-        let (store, schema) = (&self.services.store, table.schema());
+        let store = &self.services.store;
+        let schema = table.schema();
         let deleted = match &file.vector {
             Some(vector) => deletion_vector::read(store, vector).await?,
             None => RoaringTreemap::new(),

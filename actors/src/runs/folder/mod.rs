@@ -50,7 +50,8 @@ fn find(
     let (Some(url), Some(peers)) = (local_url(record), &services.folder_peers) else {
         return Ok(None);
     };
-    let (view, key) = (services.catalog.view(), (record.tenant_id, record.id));
+    let view = services.catalog.view();
+    let key = (record.tenant_id, record.id);
     let is_stored =
         view.get::<Connectors>(&key)?.and_then(|c| local_url(&c)).as_ref() == Some(&url);
     let applies = is_stored && view.members()?.len() > 1;
@@ -91,7 +92,8 @@ pub(crate) fn elsewhere(services: &Services, record: &Record) -> Option<String> 
 /// Keeps comparing a local folder while its runs are open, because files can arrive on any node.
 pub(crate) fn watch(services: &Arc<Services>, record: &Record) -> Option<AbortOnDropHandle<()>> {
     local_url(record)?;
-    let (own, record) = (Arc::clone(services), record.clone());
+    let own = Arc::clone(services);
+    let record = record.clone();
     let compare = async move {
         let mut pause = COMPARE_EMPTY_EVERY;
         loop {

@@ -53,7 +53,8 @@ pub(super) fn decide(sights: &BTreeMap<NodeId, Sight>, stored: &Nodes, recent: &
     let having = |wanted: &dyn Fn(Sight) -> bool| -> Nodes {
         sights.iter().filter(|(_, sight)| wanted(**sight)).map(|(node, _)| *node).collect()
     };
-    let (holders, empty) = (having(&Sight::has_files), having(&|sight| sight == Sight::Empty));
+    let holders = having(&Sight::has_files);
+    let empty = having(&|sight| sight == Sight::Empty);
     let silent = having(&|sight| sight == Sight::Silent);
     let may_read = |node: &NodeId| stored.is_empty() || stored.contains(node);
     // Another node's folder is no substitute for one that is out of reach.

@@ -187,7 +187,8 @@ impl Folder {
 
     /// Returns the nodes to which the connector's shards were last assigned.
     fn recent_readers(&self) -> Result<Nodes, Error> {
-        let (view, mut nodes) = (self.catalog.view(), Nodes::new());
+        let view = self.catalog.view();
+        let mut nodes = Nodes::new();
         for (_, shard) in view.scan::<SourceShards>(&self.key)? {
             nodes.extend(view.get::<Shards>(&shard)?.and_then(|shard| shard.assigned));
         }
@@ -197,7 +198,8 @@ impl Folder {
     /// Compares the folder on all nodes, and stores its readers.
     pub(super) async fn compare(&self) -> Result<Comparison, Error> {
         let members = self.catalog.view().members()?;
-        let ((record, stored), recent) = (self.stored()?, self.recent_readers()?);
+        let (record, stored) = self.stored()?;
+        let recent = self.recent_readers()?;
         let mut sights = self.look_everywhere(&members).await;
         let mut decision = decide(&sights, &stored, &recent);
         if decision.readers != stored || !decision.missed.is_empty() {
@@ -217,7 +219,8 @@ impl Folder {
             return Err(Error::new(ErrorCode::Unavailable, message));
         }
         let has_files = sights.values().any(|sight| sight.has_files());
-        let (url, others) = (&self.url, names(&missed));
+        let url = &self.url;
+        let others = names(&missed);
         let warning = (!missed.is_empty()).then(|| match has_files {
             true => format!(
                 "{url} has other files on {others}, which are not read; deliver all files to {}, \

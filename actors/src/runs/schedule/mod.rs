@@ -134,7 +134,8 @@ async fn fire(
             (0, Fired::Failed { error: e.into(), retry_at: now + RETRY_DELAY_US })
         }
     };
-    let (tenant, due) = (schedule.tenant_id, schedule.next_at);
+    let tenant = schedule.tenant_id;
+    let due = schedule.next_at;
     let command = Command::MoveSchedule { tenant, connector: connector.id, due, fired };
     match services.catalog.propose("schedule", command).await.map_err(Error::from) {
         // The schedule was changed or deleted, or another node processed it.

@@ -52,12 +52,14 @@ impl Rule {
 
     /// Returns the first occurrence after `now` and the number missed since `due`.
     pub fn after(&self, due: i64, now: i64) -> Option<(i64, u64)> {
-        let (mut at, mut missed) = (self.next(due)?, 0);
+        let mut at = self.next(due)?;
+        let mut missed = 0;
         while at <= now {
             if missed == MAX_MISSED {
                 return Some((self.next(now)?, missed));
             }
-            (at, missed) = (self.next(at)?, missed + 1);
+            at = self.next(at)?;
+            missed = missed + 1;
         }
         Some((at, missed))
     }
@@ -207,9 +209,11 @@ mod tests {
             let now = due + minutes * 60_000_000;
             let (next, missed) = rule.after(due, now).unwrap();
             prop_assert!(next > now);
-            let (mut at, mut passed) = (due, 0);
+            let mut at = due;
+            let mut passed = 0;
             while rule.next(at).unwrap() <= now {
-                (at, passed) = (rule.next(at).unwrap(), passed + 1);
+                at = rule.next(at).unwrap();
+                passed = passed + 1;
             }
             prop_assert_eq!((missed, next), (passed, rule.next(at).unwrap()));
         }

@@ -93,7 +93,8 @@ async fn open_run_or_pause_defers_the_start() {
     )
     .await
     .unwrap();
-    let (now, waiting) = (now_us(), Waiting::default());
+    let now = now_us();
+    let waiting = Waiting::default();
     set(&world, connector, now - MINUTE).await;
     assert_eq!(start_due(&world.services, &waiting, now).await.unwrap(), 0);
     assert_eq!(read(&world, connector).next_at, now - MINUTE, "it stays due");

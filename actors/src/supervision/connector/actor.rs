@@ -149,7 +149,8 @@ impl ConnectorState {
         self.shards.forget(&(run, shard));
         let Some(open) = self.runs.get_mut(&run) else { return };
         if end == ShardEnd::Closed {
-            let (view, run) = (self.services.catalog.view(), &open.run);
+            let view = self.services.catalog.view();
+            let run = &open.run;
             match view.shards(run.tenant_id, run.connector_id, &run.entity) {
                 Ok(shards) => open.add_successors(shards),
                 // The next reconciliation will supply them.

@@ -47,7 +47,8 @@ impl OpenRun {
 
     /// Updates the shards and assignments from the catalog.
     pub fn refresh(&mut self, work: RunWork) {
-        (self.mine, self.read) = (work.mine, work.read);
+        self.mine = work.mine;
+        self.read = work.read;
         for shard in work.shards {
             // The local result is stale if the shard has moved, even if it has since moved back.
             if !self.mine.has(shard.assigned)
@@ -59,7 +60,8 @@ impl OpenRun {
         }
         // The failed shard may succeed on its new node.
         if self.failure.as_ref().is_some_and(|(shard, _)| !self.has(shard)) {
-            (self.failure, self.finishing) = (None, false);
+            self.failure = None;
+            self.finishing = false;
         }
     }
 

@@ -30,7 +30,8 @@ pub(super) async fn compact_if_due(
     bucket: u32,
     epoch: ShardEpoch,
 ) -> Result<(), WorkError> {
-    let (mut steps, mut rows) = (0, 0);
+    let mut steps = 0;
+    let mut rows = 0;
     while !services.stop_merging.is_cancelled() {
         let (record, state) = {
             let view = services.catalog.view();

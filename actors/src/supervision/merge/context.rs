@@ -99,14 +99,16 @@ fn hashes_alike(services: &Arc<Services>, table: &Table) -> HashesAlike {
 
 /// Returns the lookup of a table's late records. A merge can outlast the arrival of more.
 pub fn late_lookup(services: &Services, table: &Table) -> LateLookup {
-    let (catalog, tenant, streams) =
-        (services.catalog.clone(), table.tenant_id, table.streams.clone());
+    let catalog = services.catalog.clone();
+    let tenant = table.tenant_id;
+    let streams = table.streams.clone();
     let cache = Mutex::new((CommitSeq(0), Arc::<LateRecords>::default()));
     Arc::new(move |commit: CommitSeq| -> lakewright_storage::error::Result<Arc<LateRecords>> {
         let mut cache = cache.lock();
         let (upto, known) = &mut *cache;
         if commit > *upto {
-            let (view, mut late) = (catalog.view(), LateRecords::default());
+            let view = catalog.view();
+            let mut late = LateRecords::default();
             for stream in &streams {
                 for ((.., shard, number), ()) in
                     view.scan::<LateDeliveries>(&(tenant, stream.clone()))?
@@ -116,7 +118,8 @@ pub fn late_lookup(services: &Services, table: &Table) -> LateLookup {
                     }
                 }
             }
-            (*upto, *known) = (view.last_commit()?, Arc::new(late));
+            *upto = view.last_commit()?;
+            *known = Arc::new(late);
         }
         Ok(Arc::clone(known))
     })
@@ -136,7 +139,8 @@ fn lookups(
     let view = services.catalog.view();
     let sources = view.lookup_sources(table, bucket)?;
     let settled = !sources.iter().any(LookupSource::has_changed);
-    let (mut states, mut schemas) = (BTreeMap::new(), BTreeMap::new());
+    let mut states = BTreeMap::new();
+    let mut schemas = BTreeMap::new();
     for source in sources {
         let Table { name, schema_ipc, .. } = &source.table;
         schemas.insert(name.clone(), decode_schema(name, schema_ipc)?);

@@ -240,7 +240,8 @@ pub async fn bronze_files(
     let mut files = Vec::new();
     let mut covered = services.catalog.view().first_retained(shard.id)?;
     for (first, count) in ranges {
-        let (from, end) = (covered.max(*first), first.saturating_add(*count));
+        let from = covered.max(*first);
+        let end = first.saturating_add(*count);
         if from >= end {
             continue;
         }

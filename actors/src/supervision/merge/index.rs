@@ -69,11 +69,14 @@ impl IndexMerger {
         bucket: u32,
         epoch: ShardEpoch,
     ) -> Self {
-        let (wake, stop) = (Notify::new(), services.stop_merging.child_token());
+        let wake = Notify::new();
+        let stop = services.stop_merging.child_token();
         let _stop = stop.clone().drop_guard();
-        let (slots, own) = (Slots::new(services, tenant, Stage::Index), Arc::clone(services));
+        let slots = Slots::new(services, tenant, Stage::Index);
+        let own = Arc::clone(services);
         let job = Job { services: own, tenant, table, bucket, epoch, slots, wake, stop };
-        let (job, (sender, status)) = (Arc::new(job), watch::channel(Status::Idle));
+        let job = Arc::new(job);
+        let (sender, status) = watch::channel(Status::Idle);
         let shared = Arc::clone(&job);
         let mut has_panicked = false;
         let work = supervise("index_merge", move || {
@@ -166,7 +169,8 @@ impl Job {
             e = self.superseded() => return Err(e),
         };
         // The state pins the inputs.
-        let (state, mut written) = (self.state()?, Vec::new());
+        let state = self.state()?;
+        let mut written = Vec::new();
         let Some(plan) = plan_merge(&state) else { return Ok(()) };
         let outcome = match self.write(&plan, &mut written).await {
             Ok(added) => match self.commit(&plan, added, &mut written).await {
@@ -193,7 +197,8 @@ impl Job {
         plan: &MergePlan,
         written: &mut Vec<String>,
     ) -> Result<Vec<IndexRun>, WorkError> {
-        let (services, tenant) = (&self.services, self.tenant);
+        let services = &self.services;
+        let tenant = self.tenant;
         services.outages.check().map_err(WorkError::Lake)?;
         let Self { table, bucket, epoch, .. } = *self;
         let there = |node| async move {
@@ -269,7 +274,8 @@ async fn write_here(
     written: &mut Vec<String>,
 ) -> Result<Vec<IndexRun>, WorkError> {
     let table = services.catalog.view().table(table)?;
-    let (store, cache) = (services.caching_store.clone(), Arc::clone(&services.blocks));
+    let store = services.caching_store.clone();
+    let cache = Arc::clone(&services.blocks);
     let target = IndexTarget { store, cache, tenant: table.tenant_id, table: table.name };
     Ok(run_merge(&target, plan, written).await?)
 }

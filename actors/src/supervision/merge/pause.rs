@@ -21,7 +21,8 @@ pub(super) async fn wait(
     bucket: u32,
 ) -> Result<(), WorkError> {
     let mut changed = services.catalog.store().subscribe();
-    let (mut seen, mut deadline) = (None, Instant::now());
+    let mut seen = None;
+    let mut deadline = Instant::now();
     loop {
         let state = services.catalog.view().get::<Buckets>(&(table, bucket))?;
         let pause = state.and_then(|state| state.pause.filter(|pause| pause.epoch == state.epoch));
@@ -29,7 +30,8 @@ pub(super) async fn wait(
             return Ok(());
         }
         if pause != seen {
-            (seen, deadline) = (pause, Instant::now() + PAUSE_TIMEOUT);
+            seen = pause;
+            deadline = Instant::now() + PAUSE_TIMEOUT;
         }
         tokio::select! {
             () = services.stop_merging.cancelled() => return Ok(()),

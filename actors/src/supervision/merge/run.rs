@@ -49,7 +49,10 @@ pub(super) async fn merge_bucket(
     let tenant = services.catalog.view().table(table)?.tenant_id;
     let index = IndexMerger::start(&services, tenant, table, bucket, epoch);
     let changed = services.catalog.store().subscribe();
-    let (last, took, runs, deferred_since) = (None, Duration::ZERO, BTreeSet::new(), None);
+    let last = None;
+    let took = Duration::ZERO;
+    let runs = BTreeSet::new();
+    let deferred_since = None;
     let mut merge = Merge {
         services,
         table,
@@ -154,7 +157,8 @@ impl Merge {
                 if self.splitting == Splitting::Active =>
             {
                 tracing::warn!(table = %self.table, %error, "repeating a merge in one session");
-                (self.splitting, self.held) = (Splitting::Failed, None);
+                self.splitting = Splitting::Failed;
+                self.held = None;
                 Ok(None)
             }
             result => result,

@@ -55,7 +55,8 @@ impl RootHandle {
     #[boxed]
     pub async fn start(services: Arc<Services>) -> Result<Self, ractor::SpawnErr> {
         let (actor, _) = RootActor::spawn(None, RootActor, Arc::clone(&services)).await?;
-        let (watched, target) = (Arc::clone(&services), actor.clone());
+        let watched = Arc::clone(&services);
+        let target = actor.clone();
         tokio::spawn(supervise("reconcile", move || watch(Arc::clone(&watched), target.clone())));
         Ok(Self { actor, services })
     }

@@ -31,7 +31,8 @@ pub struct Work {
 
 /// Returns a tenant's units of work, if any.
 pub fn work_of(view: &View<'_>, id: TenantId) -> Result<Option<Vec<Work>>> {
-    let (mut work, mut fed) = (Vec::new(), HashMap::<String, Vec<Option<UnitId>>>::new());
+    let mut work = Vec::new();
+    let mut fed = HashMap::<String, Vec<Option<UnitId>>>::new();
     let mut first_shards = HashMap::<ConnectorId, UnitId>::new();
     let mut batches = HashMap::<String, Vec<RunId>>::new();
     for ((_, connector, _), run) in view.scan::<OpenRuns>(&id)? {
@@ -83,7 +84,8 @@ pub fn work_of(view: &View<'_>, id: TenantId) -> Result<Option<Vec<Work>>> {
             let mut readers = table.streams.iter().filter_map(|s| fed.get(s)).flatten().copied();
             let reader = readers.next().filter(|_| readers.next().is_none()).flatten();
             let runs = table.streams.iter().filter_map(|s| batches.get(s)).flatten();
-            let (unit, batch_runs) = (UnitId::Bucket(table.id, 0), runs.copied().collect());
+            let unit = UnitId::Bucket(table.id, 0);
+            let batch_runs = runs.copied().collect();
             let is_settling = !is_fed && !view.queue_after(table.id, CommitSeq(0), 1)?.is_empty();
             work.push(Work { unit, at, source: None, reader, batch_runs, is_settling });
         }

@@ -170,7 +170,8 @@ impl Committer {
         epoch: ShardEpoch,
         durable: watch::Sender<Option<SourcePosition>>,
     ) -> Self {
-        let (services, pack) = (Arc::clone(&by.services), by.pipeline.pack_hash());
+        let services = Arc::clone(&by.services);
+        let pack = by.pipeline.pack_hash();
         let origin = by.shard.origin(&by.run, pack);
         Self { services, run: by.run.id, epoch, pack: pack.to_owned(), origin, durable }
     }

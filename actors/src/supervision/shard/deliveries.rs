@@ -84,7 +84,8 @@ impl Deliveries {
                 if of.file.export.is_some() {
                     continue;
                 }
-                let (number, question) = (of.number, of.question);
+                let number = of.number;
+                let question = of.question;
                 own.open.remove(&of.file.name);
                 if question.is_some() || of.run == own.run {
                     own.last.clone_from(&of.file.name);
@@ -157,7 +158,8 @@ impl Deliveries {
     /// Adds a batch of an export, all of whose files are one delivery.
     fn add_export(&mut self, own: &Arrival, offsets: Range<u64>, followed: Option<&FollowedPack>) {
         if own.is_new {
-            (self.export, self.next) = (self.next, self.next + 1);
+            self.export = self.next;
+            self.next = self.next + 1;
         }
         let part = Delivery {
             shard: self.shard,

@@ -75,7 +75,8 @@ impl Draft {
         output: PipelineOutput,
         ingested_at: i64,
     ) -> Result<(), WorkError> {
-        let (services, tenant) = (&by.services, shard.tenant_id);
+        let services = &by.services;
+        let tenant = shard.tenant_id;
         if self.bundle.is_none() {
             self.bundle = bundling::start(services, &services.store, &by.run)?;
         }
@@ -91,7 +92,8 @@ impl Draft {
             }
         };
         let at = |column: &str| Profile::System { time_column: column.to_owned() };
-        let (quality, dead) = (system("data_quality_results"), system("dead_letters"));
+        let quality = system("data_quality_results");
+        let dead = system("dead_letters");
         self.written.rejected.add(&output.dead_letters);
         // The first batch decides whether the file has member columns.
         let layout = output.bronze.schema();
@@ -143,7 +145,8 @@ impl Draft {
     fn add_rows(&mut self, table: TableId, batch: EntityBatch, lacks_rows: bool) {
         let tables = &mut self.written.tables;
         let at = tables.iter().position(|own| own.table == table).unwrap_or_else(|| {
-            let (counts, profile) = (EntityCounts::default(), EntityProfile::default());
+            let counts = EntityCounts::default();
+            let profile = EntityProfile::default();
             tables.push(TableCounts { table, counts, profile, lacks_rows });
             self.rows.push(Vec::new());
             tables.len() - 1
@@ -172,7 +175,9 @@ impl Draft {
         shard: &Shard,
         label: &Label,
     ) -> Result<(Written, Vec<Vec<MergeBatch>>), WorkError> {
-        let (tenant, table, owner) = (shard.tenant_id, shard.bronze_table, Owner::Shard(shard.id));
+        let tenant = shard.tenant_id;
+        let table = shard.bronze_table;
+        let owner = Owner::Shard(shard.id);
         let footer = |file: FileId| Footer {
             previous: label.previous.clone(),
             next: Some(label.next.clone()),

@@ -82,7 +82,8 @@ pub(super) async fn wait_until_merged(
     shard: &Shard,
     offset: u64,
 ) -> Result<(), WorkError> {
-    let (catalog, mut changed) = (&services.catalog, services.catalog.store().subscribe());
+    let catalog = &services.catalog;
+    let mut changed = services.catalog.store().subscribe();
     let ended = |_| WorkError::restart("the catalog has stopped");
     let is_committed = || -> Result<bool, WorkError> {
         Ok(catalog.view().get::<Shards>(&shard.id)?.is_none_or(|now| now.next_offset >= offset))
@@ -209,7 +210,8 @@ impl Export {
             return Ok(self.refuse(shard, position, why));
         }
         let scope = services.catalog.view().key_scope(shard)?;
-        let (alike, only) = (None, Some(shard.id));
+        let alike = None;
+        let only = Some(shard.id);
         let rows = Rows { stream: &shard.stream, scope: &scope, alike, only, max_keys: usize::MAX };
         let connector = (shard.tenant_id, shard.connector_id);
         let mut live = LiveKeys::open(&services.catalog, &services.store, connector, rows)?;
@@ -228,9 +230,11 @@ impl Export {
             return Ok(self.refuse(shard, position, why));
         }
         tracing::info!(run = %run.id, stream = shard.stream, rows = absent.missing, "deleting rows that are missing from the full export");
-        let (letters, fed) = (std::mem::take(&mut absent.rejected), tables(services, shard)?);
+        let letters = std::mem::take(&mut absent.rejected);
+        let fed = tables(services, shard)?;
         let rejected = Box::pin(rejected::unmarked(services, fed, letters)).await?;
-        let (absent, before) = (Some(Box::new(absent)), self.position.clone());
+        let absent = Some(Box::new(absent));
+        let before = self.position.clone();
         Ok(Ending { absent, rejected, before, is_vouched, ..Ending::at(position) })
     }
 }
@@ -261,7 +265,8 @@ impl Ending {
 
     /// Returns the next batch. There is at least one, which may be empty.
     pub async fn next(&mut self) -> Result<Option<RawBatch>, WorkError> {
-        let (mut keys, mut bytes) = (std::mem::take(&mut self.rejected), 0);
+        let mut keys = std::mem::take(&mut self.rejected);
+        let mut bytes = 0;
         while let Some(absent) = self.absent.as_mut().filter(|absent| absent.missing > 0) {
             if let Some(before) = self.before.as_ref().filter(|_| bytes >= BATCH_BYTES) {
                 return Ok(Some(self.batch(keys, before.clone())));

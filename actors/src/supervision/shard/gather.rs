@@ -103,7 +103,8 @@ impl Admission {
     async fn batch(&mut self, checking: Checking) -> Result<Option<Mismatch>, WorkError> {
         let Self { open, guard, repeats } = self;
         let checked = checking.task.await.map_err(validation_failed)??;
-        let (begun, ingested_at) = (checked.fetched.begun(), checked.fetched.ingested_at);
+        let begun = checked.fetched.begun();
+        let ingested_at = checked.fetched.ingested_at;
         let position = checked.fetched.batch.position.clone();
         let output = match Box::pin(guard.admit(checked, repeats)).await? {
             Ok(output) => output,
@@ -112,17 +113,20 @@ impl Admission {
         drop(checking.unreviewed);
         // A commit has one pack version.
         let by = &guard.validator;
-        let (before, after) = (&open.committer.pack, by.pipeline.pack_hash());
+        let before = &open.committer.pack;
+        let after = by.pipeline.pack_hash();
         let followed = (before != after)
             .then(|| FollowedPack { before: before.clone(), after: after.to_owned() });
         if followed.is_some() {
             open.flush().await?;
-            let (epoch, durable) = (open.committer.epoch, open.committer.durable.clone());
+            let epoch = open.committer.epoch;
+            let durable = open.committer.durable.clone();
             open.committer = Arc::new(Committer::new(by, epoch, durable));
         }
         open.add_deliveries(&output.bronze, begun, followed.as_ref());
         open.raise_missing_columns(by, missing_columns::files(&output)).await?;
-        let (records, bytes) = (output.counts.read, output.counts.bytes);
+        let records = output.counts.read;
+        let bytes = output.counts.bytes;
         open.position = Some(position);
         if records > 0 {
             open.draft.add(by, &open.shard, output, ingested_at).await?;
@@ -132,7 +136,8 @@ impl Admission {
     }
 
     async fn split(&mut self, split: Split) -> Result<Option<Mismatch>, WorkError> {
-        let (Split { parts, mut prepared }, by) = (split, Arc::clone(&self.guard.validator));
+        let Split { parts, mut prepared } = split;
+        let by = Arc::clone(&self.guard.validator);
         let mut is_confirmed = true;
         for outline in prepared.iter().flat_map(|own| &own.outlines) {
             is_confirmed &= self.guard.confirms(&outline.summary.fit)?;
@@ -148,7 +153,8 @@ impl Admission {
         self.open.commit_if_due(Pressure::Flush).await?;
         let mut records = Vec::with_capacity(parts.len());
         for (part, outline) in parts.iter().zip(&outlines) {
-            let (batch, offset) = (&part.fetched.batch, part.fetched.offset);
+            let batch = &part.fetched.batch;
+            let offset = part.fetched.offset;
             let bronze = by.pipeline.bronze_rows(batch, by.shard.id, offset)?;
             let started = batch.started_files.as_deref();
             Box::pin(self.repeats.check(&by, &bronze, &outline.unchecked, started)).await?;
@@ -158,7 +164,8 @@ impl Admission {
             records.push(bronze);
         }
         for ((part, outline), bronze) in parts.into_iter().zip(outlines).zip(records) {
-            let (fetched, open) = (part.fetched, &mut self.open);
+            let fetched = part.fetched;
+            let open = &mut self.open;
             open.add_deliveries(&bronze, fetched.begun(), None);
             open.raise_missing_columns(&by, outline.summary.incomplete).await?;
             if let Some((export, keys)) = part.export.zip(outline.listed) {
@@ -168,7 +175,8 @@ impl Admission {
                 };
                 blocking(list).await?;
             }
-            let (records, bytes) = (fetched.batch.records(), outline.summary.bytes);
+            let records = fetched.batch.records();
+            let bytes = outline.summary.bytes;
             open.count(records, bytes, fetched.ingested_at, part.permit);
             open.position = Some(fetched.batch.position);
         }
@@ -221,7 +229,8 @@ impl CommitBuffer {
     /// Counts a batch whose records are written.
     fn count(&mut self, records: u64, bytes: u64, ingested_at: i64, permit: Permit) {
         if self.buffered.records == 0 {
-            (self.ingested_at, self.buffered.since) = (ingested_at, Some(Instant::now()));
+            self.ingested_at = ingested_at;
+            self.buffered.since = Some(Instant::now());
         }
         self.buffered.records += records;
         self.buffered.bytes += bytes as usize;
@@ -359,7 +368,8 @@ impl CommitBuffer {
     /// Ends the shard and adds its successors atomically, so the stream never appears finished.
     async fn end_shard(&mut self, shards: Vec<SourceShard>) -> Result<(), WorkError> {
         self.await_commit().await?;
-        let (catalog, own) = (&self.committer.services.catalog, &self.shard);
+        let catalog = &self.committer.services.catalog;
+        let own = &self.shard;
         let known = catalog.view().shards(own.tenant_id, own.connector_id, &own.stream)?;
         let is_new = |shard: &SourceShard| known.iter().all(|known| known.key != shard.key);
         let next = shards.into_iter().filter(is_new).map(|s| (s.key, s.parents)).collect();

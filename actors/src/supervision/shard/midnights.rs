@@ -46,7 +46,8 @@ fn has_offset(text: &str) -> bool {
 impl DatedColumn {
     /// Returns those that a shard feeds.
     pub fn all(services: &Services, shard: &Shard, pack: &Pack) -> Result<Vec<Self>, Error> {
-        let (view, mut all) = (services.catalog.view(), Vec::new());
+        let view = services.catalog.view();
+        let mut all = Vec::new();
         for entity in pack.entities_for(&shard.stream) {
             let table = view.table_by_name(shard.tenant_id, Layer::Silver, entity.table())?;
             let Some(table) = table else { continue };

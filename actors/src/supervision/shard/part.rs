@@ -36,7 +36,8 @@ pub(super) struct Checking {
 impl Part {
     /// Starts validating the batch in the background.
     pub fn check(self, by: &Arc<Validator>) -> Checking {
-        let (Self { fetched, export, unreviewed, permit, .. }, by) = (self, Arc::clone(by));
+        let Self { fetched, export, unreviewed, permit, .. } = self;
+        let by = Arc::clone(by);
         let task = tokio::task::spawn_blocking(move || {
             let checked = by.check_watched(fetched)?;
             if let Some(export) = export {

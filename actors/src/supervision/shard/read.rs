@@ -73,7 +73,8 @@ pub(super) async fn read_shard(
         return Ok(ShardEnd::Closed);
     }
     let waits = WaitReporter::new(&services, run.id, &shard, epoch);
-    let (mut shard, mut mismatches) = (shard, 0);
+    let mut shard = shard;
+    let mut mismatches = 0;
     loop {
         let started = Instant::now();
         let read = read_with_pack(&services, &source, &run, &shard, epoch, &stop, &waits).await;
@@ -260,7 +261,8 @@ impl ReadLoop {
             return Ok(Some(ShardEnd::Stopped));
         }
         let mut has_exported = false;
-        let (mut progressed, mut waited) = (Instant::now(), false);
+        let mut progressed = Instant::now();
+        let mut waited = false;
         loop {
             self.acknowledge().await?;
             if self.reader.awaits_commit() {
@@ -301,7 +303,8 @@ impl ReadLoop {
                 Fetch::Batch(mut batch) => {
                     self.is_quiet = false;
                     if let Some(request) = self.request.clone().filter(|_| self.is_recopying) {
-                        let (by, export) = (Arc::clone(&self.validator), self.export.clone());
+                        let by = Arc::clone(&self.validator);
+                        let export = self.export.clone();
                         batch = recopy::select(by, export, request, batch).await?;
                         if batch.records() == 0 {
                             continue;

@@ -156,20 +156,23 @@ impl File {
             all.take_hashes(*key, *content);
         }
         // If the file grows, the key index has the evicted keys.
-        (self.start, self.is_resumed) = (self.position + 1, true);
+        self.start = self.position + 1;
+        self.is_resumed = true;
         Ok(on_disk(move || all.finish()).await?.shared > 0)
     }
 
     /// Returns whether a record would replace a row from an earlier part of this file.
     async fn conflicts_in_table(&mut self, by: &Validator, table: &str) -> Result<bool, WorkError> {
-        let (records, services) = (std::mem::take(&mut self.unchecked), &by.services);
+        let records = std::mem::take(&mut self.unchecked);
+        let services = &by.services;
         let names = std::mem::take(&mut self.unchecked_names);
         let stored =
             services.catalog.view().table_by_name(by.shard.tenant_id, Layer::Silver, table)?;
         let Some(stored) = stored.filter(|_| !records.is_empty()) else { return Ok(false) };
         let state = services.catalog.view().bucket_state(stored.id, 0)?;
         let index = KeyIndex::open(&services.store, &state.index, &services.blocks).await?;
-        let (keys, mut hashes) = (Vec::from_iter(records.keys().copied()), BTreeMap::new());
+        let keys = Vec::from_iter(records.keys().copied());
+        let mut hashes = BTreeMap::new();
         let is_guessed = self.rule == Rule::Guessed;
         // The records whose content only Bronze can show.
         let mut unhashed = HashSet::new();
@@ -290,7 +293,8 @@ impl Repeats {
         UncheckedKeys { table, keys: batch }: &UncheckedKeys,
         started: Option<&[String]>,
     ) -> Result<(), WorkError> {
-        let (is_unique, has_files) = (by.unique_entity(table).is_some(), started.is_some());
+        let is_unique = by.unique_entity(table).is_some();
+        let has_files = started.is_some();
         let mut started: HashSet<&str> =
             started.into_iter().flatten().map(String::as_str).collect();
         let [locations, source_keys] =
@@ -316,7 +320,8 @@ impl Repeats {
             let is_start = !started.is_empty() && started.remove(name);
             if is_start || rule != file.rule || name != file.name || position <= file.position {
                 self.settle(by, table, &mut file, true).await?;
-                let (name, is_resumed) = (name.to_owned(), !is_start && rule != Rule::Message);
+                let name = name.to_owned();
+                let is_resumed = !is_start && rule != Rule::Message;
                 file = File { name, rule, start: position, is_resumed, ..File::default() };
             }
             file.position = position;
@@ -368,7 +373,8 @@ impl Repeats {
         let is_due = self.reports < MAX_REPORTS
             || self.reported_at.is_none_or(|at| now >= at + REPORT_EVERY);
         if is_due {
-            (self.reports, self.reported_at) = (self.reports + 1, Some(now));
+            self.reports = self.reports + 1;
+            self.reported_at = Some(now);
         }
         is_due
     }
@@ -425,7 +431,8 @@ mod tests {
 
     #[test]
     fn a_long_run_keeps_reporting() {
-        let (mut repeats, start) = (Repeats::default(), Instant::now());
+        let mut repeats = Repeats::default();
+        let start = Instant::now();
         let mut admitted = |at: Instant| (0..50).filter(|_| repeats.admits_report(at)).count();
         assert_eq!([admitted(start), admitted(start + REPORT_EVERY)], [MAX_REPORTS, 1]);
     }

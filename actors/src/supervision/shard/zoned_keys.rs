@@ -28,7 +28,8 @@ fn has_zone(format: &Format) -> bool {
 impl ZonedKey {
     /// Returns those that a shard feeds.
     pub fn all(services: &Services, shard: &Shard, pack: &Pack) -> Result<Vec<Self>, Error> {
-        let (view, mut all) = (services.catalog.view(), Vec::new());
+        let view = services.catalog.view();
+        let mut all = Vec::new();
         for entity in pack.entities_for(&shard.stream) {
             for def in entity.key_paths().filter_map(|path| entity.key_column(path)) {
                 let FieldSource::Path(path, how) = &def.source else { continue };
@@ -45,7 +46,8 @@ impl ZonedKey {
 
     /// Returns the change that the pack needs if a record's key is another instant than its column.
     pub fn check(&self, decoded: &RecordBatch) -> Option<String> {
-        let (values, as_key) = (texts(decoded, &self.path).ok()?, self.format.clone().for_keys());
+        let values = texts(decoded, &self.path).ok()?;
+        let as_key = self.format.clone().for_keys();
         let differs =
             |text: &str| instant(Some(&self.format), text) != instant(Some(&as_key), text);
         let is_affected = values.iter().flatten().any(differs);

@@ -65,7 +65,8 @@ async fn merged(world: &World, table: TableId) {
 async fn stale_end_notification_does_not_affect_the_current_merge() {
     let more = "  - {name: Item, table: item, streams: [items], key: {path: $.id}, fields: [{name: id, type: string, from: $.id}]}\n";
     let world = World::new(&format!("{SHOP}{more}")).await;
-    let (orders, items) = (world.table("purchase").id, world.table("item").id);
+    let orders = world.table("purchase").id;
+    let items = world.table("item").id;
     let merges =
         |merges: &[TableId]| TenantDesired { merges: merges.to_vec(), ..TenantDesired::default() };
     let args = TenantArgs {

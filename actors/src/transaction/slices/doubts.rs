@@ -38,7 +38,8 @@ impl Comparison<'_> {
         }
         let own = self.own_records().without(replaced);
         let step = own.count() / MAX_KEYS + 1;
-        let (mut owners, mut culprit) = (HashMap::<Key, Option<usize>>::new(), None);
+        let mut owners = HashMap::<Key, Option<usize>>::new();
+        let mut culprit = None;
         let mut names = Names::default();
         let note = |shard: ShardId, output: &PipelineOutput| {
             for (record, batch, row) in self.rows(shard, output) {

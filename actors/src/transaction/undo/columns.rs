@@ -63,7 +63,8 @@ impl Undo {
         }
         let own = to.as_deref().map(parse).transpose()?.map(Arc::new);
         let is_changed = operation.pack_before != operation.pack_after;
-        let (mut chosen, mut is_complete) = (Arc::clone(current), false);
+        let mut chosen = Arc::clone(current);
+        let mut is_complete = false;
         if is_changed && operation.pack_before.is_some() {
             let files = match (self.files(Some(current.hash()))?, from, to) {
                 (Some(files), Some(from), Some(to)) => {
@@ -104,7 +105,8 @@ impl Undo {
 
     /// Returns a note on each column of a child table that keeps another type than it had.
     fn retyped_children(&self, earlier: &Pack, current: &Pack) -> Result<Vec<String>, Error> {
-        let (root, mut notes) = (entity_of(current, &self.table)?.name(), Vec::new());
+        let root = entity_of(current, &self.table)?.name();
+        let mut notes = Vec::new();
         let children = current.entities().iter().filter(|own| own.name() != root);
         for child in children.filter(|own| own.root().name() == root) {
             let old = earlier.entities().iter().filter(|old| old.name() == child.name());
@@ -149,7 +151,8 @@ impl Undo {
                     widened(&files, &self.table.name, &loss.column, &loss.samples).unwrap_or(files);
             }
             let pack = Arc::new(parse(&files)?);
-            let (new, before) = (entity_of(&pack, &self.table)?, kept.len() + needed.len());
+            let new = entity_of(&pack, &self.table)?;
+            let before = kept.len() + needed.len();
             if is_strict && revision::reorders(old, new) {
                 return Ok(Err(format!("later records {OTHER_KEY}")));
             }
@@ -193,8 +196,10 @@ impl Undo {
 
     /// Fails if the records that come back into effect do not fit the second pack version.
     async fn check_restored(&self, packs: [&Arc<Pack>; 2], is_strict: bool) -> Result<(), Error> {
-        let (records, operation) = (&self.revision.release, self.operation());
-        let (own, chosen) = (entity_of(packs[0], &self.table)?, entity_of(packs[1], &self.table)?);
+        let records = &self.revision.release;
+        let operation = self.operation();
+        let own = entity_of(packs[0], &self.table)?;
+        let chosen = entity_of(packs[1], &self.table)?;
         let is_changed = operation.pack_before != operation.pack_after;
         let why = if is_changed && !records.is_empty() && revision::reorders(own, chosen) {
             OTHER_KEY.to_owned()
@@ -219,20 +224,24 @@ impl Undo {
         if records.is_empty() || packs[0].hash() == packs[1].hash() {
             return Ok(Vec::new());
         }
-        let (services, table) = (&self.tx.services, &self.table);
+        let services = &self.tx.services;
+        let table = &self.table;
         let skipped = services.catalog.view().all_records(table)?.without(records);
         Box::pin(losses_except(services, table, packs, &skipped, is_strict)).await
     }
 
     fn revert(&mut self, current: &Pack, to: &Pack) -> Result<(), Error> {
         let notes = &mut self.notes;
-        let (services, table) = (&self.tx.services, &self.table);
-        let (old, new) = (entity_of(current, table)?, entity_of(to, table)?);
+        let services = &self.tx.services;
+        let table = &self.table;
+        let old = entity_of(current, table)?;
+        let new = entity_of(to, table)?;
         let renames = renamed_columns(old, new);
         let is_renamed = |name: &String| renames.iter().any(|(was, is)| was == name || is == name);
         let carries = revision::carries_rows(&services.catalog.view(), table, &self.revision)?;
         for field in new.fields().iter().filter(|field| !is_renamed(&field.name)) {
-            let (name, kind) = (&field.name, field.kind);
+            let name = &field.name;
+            let kind = field.kind;
             let note = match old.fields().iter().find(|was| was.name == *name) {
                 Some(was) if was.kind == kind => continue,
                 Some(was) => format!("column {name} changes from {} to {kind}", was.kind),
@@ -259,11 +268,12 @@ impl Undo {
 
     /// Returns the remaining records that came into effect after a catalog version.
     async fn later_records(&self, since: u64) -> Result<RecordSet, Error> {
-        let (services, table) = (&self.tx.services, &self.table);
+        let services = &self.tx.services;
+        let table = &self.table;
         // The log below supplies the loads among the commits whose records are lost.
         let lost = services.catalog.view().unreadable(table, &RecordSet::default())?.commit;
-        let (mut records, mut commits) =
-            (RecordSet::default(), Commits::of(services, table)?.after(lost));
+        let mut records = RecordSet::default();
+        let mut commits = Commits::of(services, table)?.after(lost);
         while let Some(commit) = commits.next().await? {
             for (first, count) in
                 offsets_of(&commit).into_iter().filter(|_| commit.version > Some(since))

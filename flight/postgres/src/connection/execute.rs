@@ -187,7 +187,8 @@ impl Connection<'_> {
     async fn copy(&mut self, sql: &Sql, format: &CopyFormat) -> Result<()> {
         self.session.statement().iter().for_each(Statement::exports);
         let (mut cursor, columns) = self.plan(sql, None).await?;
-        let (is_binary, forced) = (format.is_binary(), format.forced(&columns)?);
+        let is_binary = format.is_binary();
+        let forced = format.forced(&columns)?;
         let codes = vec![is_binary.into(); columns.len()];
         self.out.send(&CopyOutResponse::new(is_binary.into(), columns.len() as i16, codes))?;
         if format.has_header {

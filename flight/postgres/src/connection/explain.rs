@@ -36,9 +36,12 @@ fn translate(sql: &Sql) -> Result<Option<(Sql, bool)>> {
     {
         return Ok(None);
     }
-    let (mut analyze, mut verbose, mut is_json) = ("", "", false);
+    let mut analyze = "";
+    let mut verbose = "";
+    let mut is_json = false;
     for mut option in t.list()? {
-        let (written, name) = (option.text(), option.name()?);
+        let written = option.text();
+        let name = option.name()?;
         let value = option.text().trim_matches('\'').to_lowercase();
         match (name.as_str(), if value.is_empty() { Some(true) } else { boolean(&value) }) {
             ("format", _) if value == "json" || value == "text" => is_json = value == "json",

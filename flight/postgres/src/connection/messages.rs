@@ -164,7 +164,8 @@ impl Connection<'_> {
     }
 
     async fn ready(&mut self) -> Result<()> {
-        (self.is_in_script, self.is_last) = (false, false);
+        self.is_in_script = false;
+        self.is_last = false;
         let status = match self.session.status() {
             Status::Idle => TransactionStatus::Idle,
             Status::Open => TransactionStatus::Transaction,

@@ -115,7 +115,8 @@ impl Cursor {
     fn refill(&mut self, batch: RecordBatch, rest: Source) {
         let chunks = batch.get_array_memory_size() / CHUNK_BYTES + 1;
         self.chunk_rows = (batch.num_rows() / chunks).clamp(1, CHUNK_ROWS);
-        (self.unread, self.source) = (Some(batch), rest);
+        self.unread = Some(batch);
+        self.source = rest;
     }
 
     /// Discards up to `limit` rows and returns their number.
@@ -149,7 +150,8 @@ impl Cursor {
     /// Releases the query's memory if it is older than `lifetime`.
     pub(super) fn expire(&mut self, lifetime: Duration) {
         if self.opened.elapsed() > lifetime && !matches!(self.source, Source::Finished) {
-            (self.source, self.unread) = (Source::Expired, None);
+            self.source = Source::Expired;
+            self.unread = None;
         }
     }
 }

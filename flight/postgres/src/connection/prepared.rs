@@ -176,8 +176,9 @@ impl Prepared {
                 open.iter().enumerate().filter(|(at, _)| (subset >> at) & 1 == 1)
             {
                 let parameter = &mut self.parameters[*index];
-                (parameter.of, parameter.is_explicit, parameter.was_text) =
-                    (of.clone(), true, true);
+                parameter.of = of.clone();
+                parameter.is_explicit = true;
+                parameter.was_text = true;
             }
             if self.infer_types(session, true).await? {
                 break;
@@ -232,7 +233,8 @@ impl Prepared {
 
     /// Types the parameters that first occur as arguments. Returns whether a type has changed.
     fn apply_signatures(&mut self) -> bool {
-        let (mut seen, mut has_changed) = (HashSet::new(), false);
+        let mut seen = HashSet::new();
+        let mut has_changed = false;
         for placeholder in self.template.placeholders.iter().filter(|p| seen.insert(p.index)) {
             let (Some(of), parameter) =
                 (&placeholder.expected, &mut self.parameters[placeholder.index])
@@ -246,7 +248,9 @@ impl Prepared {
                 || *of == Type::INT4;
             if is_open && !parameter.is_explicit {
                 parameter.was_text = parameter.of == Type::TEXT;
-                (parameter.of, parameter.is_explicit, has_changed) = (of.clone(), true, true);
+                parameter.of = of.clone();
+                parameter.is_explicit = true;
+                has_changed = true;
             }
         }
         has_changed
@@ -289,7 +293,8 @@ impl Prepared {
                 }
             }
         }
-        let (mut found, mut is_planned) = (Vec::new(), true);
+        let mut found = Vec::new();
+        let mut is_planned = true;
         for sql in &queries {
             let parameters = session.parameters(sql).await;
             is_planned &= parameters.is_ok();

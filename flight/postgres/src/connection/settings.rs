@@ -34,7 +34,8 @@ pub(super) fn current(session: &SqlSession, name: &str) -> String {
 
 /// Returns the values for `ParameterStatus` messages.
 pub(super) fn reported(session: &SqlSession) -> Vec<(&'static str, String)> {
-    let (options, catalog) = (session.options(), &session.user().slug);
+    let options = session.options();
+    let catalog = &session.user().slug;
     let fixed = [
         ("client_encoding", "UTF8"),
         ("in_hot_standby", "off"),

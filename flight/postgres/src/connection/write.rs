@@ -48,8 +48,11 @@ impl Connection<'_> {
         });
         let statement =
             WriteStatement::copy(ViewName(copy.table), copy.columns, rows.flatten().boxed());
-        let (is_binary, width) = (copy.format.is_binary(), columns.len());
-        let (out, requests, patience) = (&mut *self.out, &self.copy_requests, self.cursor_lifetime);
+        let is_binary = copy.format.is_binary();
+        let width = columns.len();
+        let out = &mut *self.out;
+        let requests = &self.copy_requests;
+        let patience = self.cursor_lifetime;
         let feed = async {
             if accepted.await.is_err() {
                 return Ok(());

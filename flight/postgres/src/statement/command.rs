@@ -197,7 +197,8 @@ fn copy(mut t: Tokens<'_>) -> Result<Command> {
 }
 
 fn declare(mut t: Tokens<'_>) -> Result<Command> {
-    let (name, mut is_binary) = (t.name()?, false);
+    let name = t.name()?;
+    let mut is_binary = false;
     while !t.eat("cursor") {
         if t.eat("binary") {
             is_binary = true;

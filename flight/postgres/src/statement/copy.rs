@@ -130,7 +130,8 @@ impl CopyFormat {
 
     /// Returns why the options are meaningless or would make the output ambiguous.
     fn conflict(&self, is_input: bool) -> Option<&'static str> {
-        let (delimiter, is_csv) = (self.delimiter(), self.kind == Kind::Csv);
+        let delimiter = self.delimiter();
+        let is_csv = self.kind == Kind::Csv;
         if self.is_binary() && (self.has_header || self.delimiter.is_some() || self.null.is_some())
         {
             Some("the binary format has no HEADER, DELIMITER or NULL")
@@ -214,7 +215,8 @@ impl CopyFormat {
     }
 
     fn put_csv(&self, out: &mut BytesMut, text: &[u8], is_forced: bool) {
-        let (delimiter, quote) = (self.delimiter(), self.quote());
+        let delimiter = self.delimiter();
+        let quote = self.quote();
         let is_special = |&c: &u8| c == delimiter || c == quote || c == b'\n' || c == b'\r';
         if !(is_forced || text == self.null() || text.iter().any(is_special)) {
             return out.put_slice(text);

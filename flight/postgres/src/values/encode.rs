@@ -240,7 +240,8 @@ fn text(values: &ArrayRef, style: &Style) -> Result<Cells> {
 
 /// Formats floats with a number of significant digits, like `%g` in C.
 fn rounded(values: &ArrayRef, digits: i32) -> Result<Cells> {
-    let (values, digits) = (cast(values, &DataType::Float64)?, digits.max(1));
+    let values = cast(values, &DataType::Float64)?;
+    let digits = digits.max(1);
     let values = values.as_primitive::<Float64Type>();
     each(values, |row, out| {
         let text = format!("{:.*e}", digits as usize - 1, values.value(row));

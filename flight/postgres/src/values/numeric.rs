@@ -34,8 +34,10 @@ pub(super) fn to_binary(text: &str, out: &mut Vec<u8>) -> Option<()> {
 
 /// Returns the text of a binary number, in scientific notation with the number's scale.
 pub(super) fn to_text(mut bytes: &[u8]) -> Option<String> {
-    let (count, weight) = (bytes.try_get_u16().ok()?, bytes.try_get_i16().ok()?);
-    let (sign, scale) = (bytes.try_get_u16().ok()?, bytes.try_get_u16().ok()?);
+    let count = bytes.try_get_u16().ok()?;
+    let weight = bytes.try_get_i16().ok()?;
+    let sign = bytes.try_get_u16().ok()?;
+    let scale = bytes.try_get_u16().ok()?;
     let mut text = match sign {
         0 => "0".to_owned(),
         NEGATIVE => "-0".to_owned(),

@@ -185,7 +185,8 @@ fn decimal(text: &str) -> Result<Expr> {
         SqlState::INVALID_TEXT.error(format!("invalid input syntax for type numeric: {text:?}"))
     })?;
     let scale = number.fractional_digit_count();
-    let (zeros, scale) = (scale.min(0).unsigned_abs(), scale.max(0).unsigned_abs());
+    let zeros = scale.min(0).unsigned_abs();
+    let scale = scale.max(0).unsigned_abs();
     match (number.digits() + zeros).max(scale) {
         precision @ ..=MAX_PRECISION => {
             let of = constant::numeric(precision, scale.cast_signed());
@@ -232,7 +233,9 @@ pub(super) fn binary_to_text(mut bytes: &[u8], of: &Type) -> Option<String> {
         (Type::TIMESTAMP, 8) => time(bytes.get_i64())?.to_string(),
         (Type::TIMESTAMPTZ, 8) => format!("{}+00:00", time(bytes.get_i64())?),
         (Type::INTERVAL, 16) => {
-            let (micros, days, months) = (bytes.get_i64(), bytes.get_i32(), bytes.get_i32());
+            let micros = bytes.get_i64();
+            let days = bytes.get_i32();
+            let months = bytes.get_i32();
             format!("{months} months {days} days {micros} microseconds")
         }
         _ => return None,
@@ -245,7 +248,9 @@ pub(super) fn binary_elements<'a>(
     element: &Type,
 ) -> Option<Vec<Option<&'a [u8]>>> {
     let mut header = || bytes.try_get_u32().ok();
-    let (dimensions, _has_nulls, oid) = (header()?, header()?, header()?);
+    let dimensions = header()?;
+    let _has_nulls = header()?;
+    let oid = header()?;
     let (count, _lower_bound) = match dimensions {
         0 => (0, 1),
         1 if oid == element.oid() => (header()?, header()?),

@@ -115,8 +115,10 @@ async fn bytes_in_flight_stay_within_the_budget() {
     let flying: Arc<[AtomicUsize; 3]> = Arc::default();
     let parcels: Vec<_> = (0..200usize)
         .map(|n| {
-            let (service, flying) = (service.clone(), Arc::clone(&flying));
-            let (of, bytes) = (n % 3, (1 + n * 7_919 % 40) << 10);
+            let service = service.clone();
+            let flying = Arc::clone(&flying);
+            let of = n % 3;
+            let bytes = (1 + n * 7_919 % 40) << 10;
             tokio::spawn(async move {
                 let permit = service.reserve_credit(&header(tenant(of as u128), bytes)).await;
                 let per_tenant = flying[of].fetch_add(bytes, Relaxed) + bytes;
@@ -130,10 +132,12 @@ async fn bytes_in_flight_stay_within_the_budget() {
             })
         })
         .collect();
-    let (mut per_tenant, mut all) = (0, 0);
+    let mut per_tenant = 0;
+    let mut all = 0;
     for parcel in parcels {
         let seen = parcel.await.unwrap();
-        (per_tenant, all) = (per_tenant.max(seen.0), all.max(seen.1));
+        per_tenant = per_tenant.max(seen.0);
+        all = all.max(seen.1);
     }
     assert!(
         per_tenant <= SHARE && all <= BUDGET,
@@ -205,7 +209,8 @@ async fn start_proxy(
     breaks: Disconnect,
 ) -> (SocketAddr, Arc<AtomicUsize>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let (address, made) = (listener.local_addr().unwrap(), Arc::new(AtomicUsize::new(0)));
+    let address = listener.local_addr().unwrap();
+    let made = Arc::new(AtomicUsize::new(0));
     let count = Arc::clone(&made);
     tokio::spawn(async move {
         while let Ok((sender, _)) = listener.accept().await {
@@ -223,7 +228,9 @@ async fn forward(
     breaks: Option<Disconnect>,
     services: Arc<Services>,
 ) {
-    let (mut up, mut down, mut sent) = (vec![0; 4 << 10], vec![0; 4 << 10], 0);
+    let mut up = vec![0; 4 << 10];
+    let mut down = vec![0; 4 << 10];
+    let mut sent = 0;
     let limit = match breaks {
         Some(Disconnect::After(bytes) | Disconnect::Unanswered(bytes)) => bytes,
         None => usize::MAX,
@@ -264,7 +271,8 @@ async fn send_through_proxy(breaks: Disconnect) -> (Option<CommittedBatch>, usiz
     let (address, connections) = start_proxy(address, Arc::clone(&services), breaks).await;
 
     let channel = Channel::from_shared(format!("http://{address}")).unwrap().connect_lazy();
-    let (work, credit) = (Workers::default(), Credit::new(1 << 20, 1 << 20));
+    let work = Workers::default();
+    let credit = Credit::new(1 << 20, 1 << 20);
     let parcel = RemoteBatch {
         tenant: tenant(1),
         table: TABLE,

@@ -99,8 +99,8 @@ impl FlightState {
         // Some clients filter by `BASE TABLE` instead of `TABLE`.
         let is_base = query.table_types.iter().any(|t| t == BASE)
             && !query.table_types.iter().any(|t| t == "TABLE");
-        let (schemas, names) =
-            (query.db_schema_filter_pattern.clone(), query.table_name_filter_pattern.clone());
+        let schemas = query.db_schema_filter_pattern.clone();
+        let names = query.table_name_filter_pattern.clone();
         // The columns of a metric model must be planned, so skip those that the builder would discard.
         let with_columns = move |schema: &str, name: &str| {
             include && is_like(schema, schemas.as_deref()) && is_like(name, names.as_deref())

@@ -87,7 +87,8 @@ impl HttpBody for Relayed {
                 frame => return Poll::Ready(frame),
             },
         };
-        (self.body, self.stop) = (Body::empty(), std::future::pending().boxed());
+        self.body = Body::empty();
+        self.stop = std::future::pending().boxed();
         let mut trailers = HeaderMap::new();
         Poll::Ready(Some(status.add_header(&mut trailers).map(|()| Frame::trailers(trailers))))
     }

@@ -124,7 +124,8 @@ impl Link<'_> {
             },
         };
         let request = self.request(method, head.headers.clone(), origin, body)?;
-        let (is_exchange, node) = (method == "DoExchange", self.node);
+        let is_exchange = method == "DoExchange";
+        let node = self.node;
         let (code, outcome) = match is_exchange || method == "DoGet" {
             true => (ErrorCode::Unavailable, "run the query again"),
             false => (ErrorCode::UnknownOutcome, "the call may have taken effect"),
@@ -200,7 +201,8 @@ impl Forwarded {
     /// A stopping node gives up whatever another can continue. A draining one gives up a session
     /// between two transactions, so that the next begins elsewhere.
     fn accepts(&self, Probe { tenant, user, interest }: Probe) -> bool {
-        let (state, transactions) = (&self.state, &self.state.transactions);
+        let state = &self.state;
+        let transactions = &self.state.transactions;
         let is_stopping = state.is_leaving.load(Ordering::Relaxed);
         match interest {
             Interest::Transaction(series) => transactions.get(tenant, user, series).is_some(),

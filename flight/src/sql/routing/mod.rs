@@ -121,7 +121,8 @@ impl Router {
         let (node, interest) = match command.and_then(|c| c.target(state, &who, has_session)) {
             None => return Ok(None),
             Some(Target::All) => {
-                let (hop, first) = (Hop::Guest(Box::default()), first.unwrap_or_default());
+                let hop = Hop::Guest(Box::default());
+                let first = first.unwrap_or_default();
                 let links: Vec<_> = nodes.others().into_iter().map(link).collect();
                 join_all(links.iter().map(|link| link.notify(head, first.clone(), &hop))).await;
                 return Ok(None);

@@ -20,7 +20,8 @@ impl ReportHandler {
     ) -> Result<pb::MetricComparison, Error> {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::CompareMetrics)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         if r.limit > MAX_CONTRIBUTORS {
             return Err(invalid(format!("the limit is at most {MAX_CONTRIBUTORS}")));
         }

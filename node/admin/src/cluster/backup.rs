@@ -63,7 +63,8 @@ impl BackupHandler {
             .cluster()
             .map_err(Error::from)?
             .and_then(|c| c.held_until);
-        let (r, all) = (request.get_ref(), Vec::from_iter(listing.backups.iter().map(message)));
+        let r = request.get_ref();
+        let all = Vec::from_iter(listing.backups.iter().map(message));
         let (backups, next_page_token) =
             page(all, r.page_size, &r.page_token, |b| newest_first(b.created_at) + &b.id)?;
         Ok(pb::ListBackupsResponse {
@@ -80,7 +81,8 @@ impl BackupHandler {
     ) -> Result<ReceiverStream<Result<pb::BackupVerification, Status>>, Error> {
         self.base.caller(&request, "", Action::ManageBackups)?;
         let read_all = request.get_ref().read_all;
-        let (backups, data) = (Arc::clone(&self.backups), self.links.data.clone());
+        let backups = Arc::clone(&self.backups);
+        let data = self.links.data.clone();
         let stop = self.base.services().stop_fetching.clone();
         let (sender, receiver) = mpsc::channel(1);
         self.base.services().work.spawn(async move {

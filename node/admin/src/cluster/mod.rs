@@ -53,8 +53,8 @@ impl ClusterHandler {
         principal(&request)?;
         let links = &self.links;
         let catalog = &self.base.services().catalog;
-        let (members, work) =
-            (catalog.view().members().map_err(Error::from)?, work(catalog).map_err(Error::from)?);
+        let members = catalog.view().members().map_err(Error::from)?;
+        let work = work(catalog).map_err(Error::from)?;
         let alone = members.len() < 2;
         let needed = quorum::needed(links, &members).await;
         let leader = self.raft.state().leader;

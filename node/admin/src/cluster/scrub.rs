@@ -30,8 +30,10 @@ impl ClusterHandler {
         if request.get_ref().accept_losses {
             repair::accept_losses(self.base.services(), &caller.principal.email).await?;
         }
-        let (services, scrubber) = (Arc::clone(self.base.services()), Arc::clone(&self.scrubber));
-        let (is_unlimited, (sender, receiver)) = (request.get_ref().unlimited, mpsc::channel(1));
+        let services = Arc::clone(self.base.services());
+        let scrubber = Arc::clone(&self.scrubber);
+        let is_unlimited = request.get_ref().unlimited;
+        let (sender, receiver) = mpsc::channel(1);
         self.base.services().work.spawn(async move {
             let pass = scrubber.run_now(&services, is_unlimited);
             if let Some(result) = services.stop_fetching.run_until_cancelled(pass).await {

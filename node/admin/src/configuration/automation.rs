@@ -212,7 +212,9 @@ fn withhold(
         *notice = redacted(notice, request);
     }
     for table in &mut effects.tables {
-        (table.rows, table.records, table.bytes) = (0, 0, 0);
+        table.rows = 0;
+        table.records = 0;
+        table.bytes = 0;
     }
     let reason = |failed: &str| if failed.is_empty() { "" } else { WITHHELD }.to_owned();
     effects.entities.retain(|entity| entity.added + entity.vanished + entity.changed > 0);

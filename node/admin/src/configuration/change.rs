@@ -140,7 +140,8 @@ impl Change {
         [before, after]: [Option<&T>; 2],
         notes: Vec<String>,
     ) -> Result<Option<Self>, Error> {
-        let (before, after) = (before.map(yaml).transpose()?, after.map(yaml).transpose()?);
+        let before = before.map(yaml).transpose()?;
+        let after = after.map(yaml).transpose()?;
         let differs = before != after || !notes.is_empty();
         Ok(differs.then(|| Self { kind, name: name.to_owned(), before, after, notes }))
     }

@@ -71,7 +71,8 @@ impl Files {
 
     /// Takes the files below a folder, by their path within it.
     pub(super) fn take_folder(&mut self, folder: &str) -> Result<BTreeMap<String, String>, Error> {
-        let (prefix, mut taken) = (format!("{folder}/"), BTreeMap::new());
+        let prefix = format!("{folder}/");
+        let mut taken = BTreeMap::new();
         for (path, text) in self.texts.extract_if(.., |path, _| path.starts_with(&prefix)) {
             let text = match path.rsplit_once('.') {
                 Some((_, "yaml" | "yml")) => self.variables.in_yaml(&text, sql_keys(&path)),

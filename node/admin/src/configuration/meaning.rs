@@ -15,7 +15,8 @@ pub(super) async fn of(
     planned: &Planned,
     access: &AccessChange,
 ) -> Result<pb::ConfigurationEffects, Error> {
-    let (mut effects, proposal) = (pb::ConfigurationEffects::default(), &planned.proposal);
+    let mut effects = pb::ConfigurationEffects::default();
+    let proposal = &planned.proposal;
     if authorize(&cx.caller.principal, Action::ManageAccess, proposal.tenant).is_ok() {
         effects.access = access_effects(cx, planned, access).await?;
     } else if !proposal.is_empty() {
@@ -30,7 +31,8 @@ pub(super) async fn of(
     match cx.handler.packs.diff_quietly(proposal).await {
         Ok(report) => {
             effects.entities = report.entities.into_iter().map(without_examples).collect();
-            (effects.marts, effects.metrics) = (report.marts, report.metrics);
+            effects.marts = report.marts;
+            effects.metrics = report.metrics;
         }
         // The plan is valid without these figures.
         Err(mut e) => {

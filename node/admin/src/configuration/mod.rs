@@ -84,7 +84,8 @@ impl ConfigurationHandler {
         request: Request<pb::ExportConfigurationRequest>,
     ) -> Result<pb::ExportConfigurationResponse, Error> {
         let caller = &self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
-        let (client, secrets) = (client_of(&request), &BTreeMap::new());
+        let client = client_of(&request);
+        let secrets = &BTreeMap::new();
         let ownership = &Ownership::default();
         let cx = Context { handler: self, caller, client, prunes: false, ownership, secrets };
         Ok(pb::ExportConfigurationResponse { files: plan::export(cx).await?.into_messages() })
@@ -95,7 +96,8 @@ impl ConfigurationHandler {
         request: Request<pb::ApplyConfigurationRequest>,
     ) -> Result<pb::ApplyConfigurationResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
-        let (client, r) = (client_of(&request), request.into_inner());
+        let client = client_of(&request);
+        let r = request.into_inner();
         if r.files.is_empty() {
             return Err(invalid("there are no configuration files"));
         } else if r.validate_only {
@@ -157,7 +159,8 @@ async fn apply(
     r: &pb::ApplyConfigurationRequest,
     done: &mut Vec<Change>,
 ) -> Result<pb::ApplyConfigurationResponse, Error> {
-    let (mut first, mut attempts) = (None::<pb::ApplyConfigurationResponse>, 0);
+    let mut first = None::<pb::ApplyConfigurationResponse>;
+    let mut attempts = 0;
     loop {
         let ownership = &Ownership::read(&cx.handler.base, &cx.caller.tenant)?;
         let cx = Context { ownership, ..cx };
@@ -203,7 +206,8 @@ async fn planned<'a>(
             result => break result?,
         }
     };
-    let (changes, warnings) = (plan.changes(), plan.steps.warnings.clone());
+    let changes = plan.changes();
+    let warnings = plan.steps.warnings.clone();
     automation::require_safe(cx, &changes, &plan.access.change.new_users)?;
     let fingerprint = plan::fingerprint(cx, &changes);
     Ok((plan, pb::ApplyConfigurationResponse { changes, fingerprint, effects: None, warnings }))

@@ -102,7 +102,8 @@ impl Ownership {
     /// Returns the changed kinds with the declared resources added. Once the others are pruned,
     /// only those that were spared remain.
     fn changed(&self, is_pruned: bool) -> ByKind {
-        let (planned, mut changed) = (self.planned.lock(), ByKind::new());
+        let planned = self.planned.lock();
+        let mut changed = ByKind::new();
         for (kind, declared) in &planned.declared {
             let stored = self.stored.get(kind).cloned().unwrap_or_default();
             let mut names = stored.clone();
@@ -132,7 +133,8 @@ impl Ownership {
         tenant: TenantId,
         is_pruned: bool,
     ) -> Result<(), Error> {
-        let (catalog, changed) = (&base.services().catalog, self.changed(is_pruned));
+        let catalog = &base.services().catalog;
+        let changed = self.changed(is_pruned);
         // During a rolling upgrade nothing is recorded, so nothing is pruned.
         if !changed.is_empty() && catalog.supports(Feature::Version2)? {
             catalog.propose("node", Command::NoteApplied(tenant, changed)).await?;

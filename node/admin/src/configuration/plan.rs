@@ -48,7 +48,8 @@ pub(super) struct Plan<'a> {
 
 /// Validates the files, and finds the changes.
 pub(super) async fn plan(cx: Context<'_>, mut files: Files) -> Result<Plan<'_>, Error> {
-    let (files, mut steps) = (&mut files, Steps::default());
+    let files = &mut files;
+    let mut steps = Steps::default();
     settings::plan(cx, files, &mut steps)?;
     let users = users::plan(cx, files, &mut steps)?;
     let definitions = Box::pin(definitions::plan(cx, files)).await?;

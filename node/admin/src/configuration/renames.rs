@@ -102,7 +102,8 @@ impl<T> Predecessors<T> {
             return Ok(());
         };
         for (other, _) in self.all.iter().filter(|(other, _)| renamed_from.has(&other.name)) {
-            let (kind, old) = (self.kind, &other.name);
+            let kind = self.kind;
+            let old = &other.name;
             if old != name && !namesake.former_names.contains(old) && is_meant(namesake, other) {
                 return Err(invalid(format!(
                     "{kind} {old} cannot be renamed to {name}, because that {kind} exists; rename \

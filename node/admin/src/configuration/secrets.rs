@@ -43,7 +43,8 @@ impl Reference {
 
     /// Numbers the name if another resource has it, as `a-b` and `a_b` would.
     pub(super) fn unique(self, used: &mut BTreeSet<String>) -> Self {
-        let (mut name, mut number) = (self.from_secret.clone(), 1);
+        let mut name = self.from_secret.clone();
+        let mut number = 1;
         while !used.insert(name.clone()) {
             number += 1;
             name = format!("{}_{number}", self.from_secret);

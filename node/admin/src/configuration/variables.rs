@@ -24,7 +24,8 @@ pub(super) fn escape(text: &str) -> String {
 
 /// Replaces the braces of each variable.
 fn without_braces(text: &str) -> String {
-    let (mut out, mut rest) = (String::new(), text);
+    let mut out = String::new();
+    let mut rest = text;
     while let Some(at) = [TEXT, JSON].iter().filter_map(|start| rest.find(start)).min() {
         let inside = &rest[at + 2..];
         let end = inside.find(|c: char| !c.is_alphanumeric() && c != '_' && c != '.');
@@ -84,7 +85,8 @@ impl Variables {
 
     /// `written` receives the text so far and a value.
     fn substitute(&self, text: &str, written: fn(&str, &str) -> String) -> Result<String, Error> {
-        let (mut out, mut rest) = (String::new(), text);
+        let mut out = String::new();
+        let mut rest = text;
         while let Some(at) = rest.find("${") {
             let (before, from) = rest.split_at(at);
             out.push_str(before);
@@ -122,7 +124,8 @@ impl Variables {
         if let Ok(without_variables) = Self::default().in_text(text) {
             return Ok(without_variables);
         }
-        let (wanted, pasted) = (self.parse(text, sql_keys)?, self.in_text(text)?);
+        let wanted = self.parse(text, sql_keys)?;
+        let pasted = self.in_text(text)?;
         match serde_yaml_ng::from_str::<Value>(&pasted).is_ok_and(|value| value == wanted) {
             true => Ok(pasted),
             false => serde_yaml_ng::to_string(&wanted).map_err(|e| invalid(e.to_string())),

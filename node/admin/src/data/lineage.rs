@@ -201,7 +201,8 @@ impl Walk {
         record: Option<&BronzeCommit>,
         depth: u32,
     ) -> Result<bool, Error> {
-        let (mut at, mut empty) = (Some(Cursor::default()), 0);
+        let mut at = Some(Cursor::default());
+        let mut empty = 0;
         while let Some(from) = at {
             let view = catalog.view();
             let maximum = (self.limit.saturating_sub(self.seen.len()) + 1).min(PAGE);
@@ -221,7 +222,8 @@ impl Walk {
                 return Ok(false);
             }
             for edge in page.edges {
-                let (from, to) = (id(&edge.from), id(&edge.to));
+                let from = id(&edge.from);
+                let to = id(&edge.to);
                 let is_new =
                     !self.seen.contains(if self.way == Direction::Down { &to } else { &from });
                 if is_new && self.seen.len() >= self.limit {

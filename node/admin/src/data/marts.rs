@@ -53,7 +53,8 @@ impl MartHandler {
     ) -> Result<pb::Mart, Error> {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
-        let (tenant, name) = (caller.tenant.id, &request.get_ref().mart);
+        let tenant = caller.tenant.id;
+        let name = &request.get_ref().mart;
         let reads = self.mart_status(tenant, &self.mart(tenant, name)?).await?.reads;
         if reads.iter().any(|table| table == "system.access_days") {
             self.base.engine().activity().ask(tenant, activity::Request::Count).await?;
@@ -69,7 +70,9 @@ impl MartHandler {
     /// Builds a mart in full, after its stale upstream marts.
     pub(crate) async fn build_mart(&self, tenant: TenantId, name: &str) -> Result<pb::Mart, Error> {
         let mart = self.mart(tenant, name)?;
-        let (handler, layer, name) = (self.clone(), mart.layer, mart.name.clone());
+        let handler = self.clone();
+        let layer = mart.layer;
+        let name = mart.name.clone();
         let build = async move {
             lakewright_marts::build(
                 handler.base.services(),
@@ -150,7 +153,8 @@ pub(crate) fn withhold_causes(caller: &crate::access::Caller, mart: &mut pb::Mar
 
 pub(crate) fn message(status: Status) -> pb::Mart {
     let error = status.error.unwrap_or_default();
-    let (mart, last) = (status.mart, status.last.as_ref());
+    let mart = status.mart;
+    let last = status.last.as_ref();
     let took = last.and_then(|b| {
         prost_types::Duration::try_from(std::time::Duration::from_micros(
             b.took_us.max(0).unsigned_abs(),

@@ -56,8 +56,9 @@ impl TableHandler {
             out.reason.clone_from(&wanted.reason);
             out.requested_at = Some(convert::time(wanted.requested_at));
             let progress = self.base.services().rebuilds.progress(table.id).unwrap_or_default();
-            (out.commit, out.watermark, out.records) =
-                (progress.commit.0, progress.watermark.0, progress.records);
+            out.commit = progress.commit.0;
+            out.watermark = progress.watermark.0;
+            out.records = progress.records;
         }
         if let Some(done) = &table.last_rebuild {
             out.done_at = Some(convert::time(done.at));

@@ -33,11 +33,12 @@ impl SinkHandler {
     ) -> Result<pb::Sink, Error> {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         // A sink exports data, so creating one requires query permission.
         authorize(&caller.principal, Action::QueryData, tenant)?;
-        let (by, services) =
-            (self.base.requester(&caller, &r.request_id, &r)?, self.base.services());
+        let by = self.base.requester(&caller, &r.request_id, &r)?;
+        let services = self.base.services();
         let created = match services.catalog.previous_result(&by)? {
             Some(created) => created,
             None => {

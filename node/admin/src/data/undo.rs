@@ -161,9 +161,11 @@ impl UndoHandler {
             self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         authorize(&caller.principal, Action::ManagePacks, caller.tenant.id)?;
         let table = self.logged_table(caller.tenant.id, &request.get_ref().table)?;
-        let (handler, (sender, answer)) = (self.clone(), mpsc::channel(1));
+        let handler = self.clone();
+        let (sender, answer) = mpsc::channel(1);
         self.base.services().work.spawn(async move {
-            let (tenant, by) = (caller.tenant.id, &caller.principal.email);
+            let tenant = caller.tenant.id;
+            let by = &caller.principal.email;
             tokio::select! {
                 () = sender.closed() => {}
                 result = Box::pin(handler.undo(tenant, by, &table.name, request.get_ref())) => {

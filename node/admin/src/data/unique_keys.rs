@@ -79,7 +79,8 @@ fn lost_scopes(all: &[Connector]) -> BTreeMap<String, String> {
     let candidates: Vec<_> = all.iter().filter(|c| c.kind == "files").filter(is_default).collect();
     let successor = |old: &&Connector| {
         let later = candidates.iter().filter(|new| is_predecessor(old, new));
-        let (from, to) = (old.key_scope(), later.max_by_key(|new| new.created_at)?.key_scope());
+        let from = old.key_scope();
+        let to = later.max_by_key(|new| new.created_at)?.key_scope();
         let is_used = all.iter().any(|c| deleted_at(c).is_none() && c.key_scope() == from);
         (from != to && !is_used).then_some((from, to))
     };
@@ -152,7 +153,8 @@ impl UniqueKeyHandler {
     /// Raises an alert when a table that compares its key as text gains duplicates.
     #[boxed]
     pub async fn watch_keys(self: Arc<Self>) {
-        let (catalog, mut checked) = (&self.base.services().catalog, Checked::new());
+        let catalog = &self.base.services().catalog;
+        let mut checked = Checked::new();
         let started = catalog.view().all::<Tables>().unwrap_or_default();
         // Only tables that are written are worth a scan.
         let versions: HashMap<TableId, u64> = started
@@ -176,7 +178,8 @@ impl UniqueKeyHandler {
     }
 
     async fn report_duplicates(&self, table: &Table, checked: &mut Checked) -> Result<(), Error> {
-        let (services, last) = (self.base.services(), checked.get(&table.id).copied());
+        let services = self.base.services();
+        let last = checked.get(&table.id).copied();
         let is_due =
             last.is_none_or(|last| last.rows != table.rows && last.at.elapsed() >= RECHECK);
         if !is_due || !services.is_home(table.tenant_id) {
@@ -198,7 +201,8 @@ impl UniqueKeyHandler {
         if !is_exposed {
             return Ok(());
         }
-        let (count, name) = (self.check_keys(&tenant, table).await?.duplicates, &table.name);
+        let count = self.check_keys(&tenant, table).await?.duplicates;
+        let name = &table.name;
         if count > known {
             let message = format!("{count} rows of {name} repeat the key of another row").advise(
                 "; run `{}` to merge them and to compare keys by value",
@@ -230,13 +234,15 @@ impl UniqueKeyHandler {
         table: &Table,
         merged: &str,
     ) -> Result<KeyReport, Error> {
-        let (services, mut report) = (self.base.services(), KeyReport::default());
+        let services = self.base.services();
+        let mut report = KeyReport::default();
         let Some(hash) = &table.pack else { return Ok(report) };
         let pack = services.packs.pack(&services.catalog, hash);
         let pack = pack.map_err(|e| failure("verification", e))?;
         let entity = pack.roots().find(|e| e.table() == table.name && !e.is_per_record());
         let Some(entity) = entity else { return Ok(report) };
-        let (connectors, columns) = (self.connectors_that_feed(table)?, key_columns(entity));
+        let connectors = self.connectors_that_feed(table)?;
+        let columns = key_columns(entity);
         let from = format!(
             "FROM silver.\"{}\" WHERE {} IS NOT NULL",
             table.name,
@@ -246,7 +252,8 @@ impl UniqueKeyHandler {
         let by_position =
             format!("(_source_key ~ '#[0-9]+$' AND _source_key <> CAST({} AS text))", columns[0]);
         let is_declared = entity.key_origin() == KeyOrigin::Declared;
-        let (mut feeds, mut loaded) = (Vec::new(), Vec::new());
+        let mut feeds = Vec::new();
+        let mut loaded = Vec::new();
         for stream in &table.streams {
             let own = services.catalog.view().feeds(table.tenant_id, stream)?;
             loaded.extend(load_scopes(&own));
@@ -341,7 +348,8 @@ impl UniqueKeyHandler {
             ));
         }
         let merged = request.into_inner().merge_scope;
-        let ((sender, result), handler) = (mpsc::channel(1), self.clone());
+        let (sender, result) = mpsc::channel(1);
+        let handler = self.clone();
         self.base.services().work.spawn(async move {
             let outcome = Box::pin(handler.repair_keys(&caller, &table, &merged)).await;
             // The caller may have disconnected.
@@ -356,11 +364,14 @@ impl UniqueKeyHandler {
         table: &Table,
         merged: &str,
     ) -> Result<pb::RepairTableResponse, Error> {
-        let (services, by, name) = (self.base.services(), &caller.principal.email, &table.name);
+        let services = self.base.services();
+        let by = &caller.principal.email;
+        let name = &table.name;
         // The transaction waits for the repair of the files.
         lakewright_actors::repair::reopen(services, by, table, false).await?;
         lakewright_actors::repair::examine(services, table.id).await?;
-        let (kind, summary) = (OperationKind::Alter, "repair the key".to_owned());
+        let kind = OperationKind::Alter;
+        let summary = "repair the key".to_owned();
         let tx = Transaction::begin(services, by, table.tenant_id, name, kind, summary).await?;
         let table = services.catalog.view().table(table.id)?;
         let report = self.compare_keys(&caller.tenant, &table, merged).await?;

@@ -23,10 +23,12 @@ impl VerifyHandler {
     ) -> Result<ReceiverStream<StreamItem<pb::SourceComparison>>, Error> {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
-        let (r, tenant, services) =
-            (request.into_inner(), caller.tenant.id, Arc::clone(self.base.services()));
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
+        let services = Arc::clone(self.base.services());
         let record = self.base.connector(tenant, &r.connector)?;
-        let (source, name) = (build_source(&services, &record)?, &record.name);
+        let source = build_source(&services, &record)?;
+        let name = &record.name;
         if !source.can_recopy() {
             let why = format!(
                 "connector {name:?} is of kind {}; only postgres connectors can be verified",
@@ -55,7 +57,8 @@ impl VerifyHandler {
         }
         let turn = self.verifications.acquire_verify_permit(tenant).await?;
         let (sender, results) = mpsc::channel(4);
-        let (principal, repairs) = (caller.principal.email.clone(), !r.check_only);
+        let principal = caller.principal.email.clone();
+        let repairs = !r.check_only;
         let work = async move {
             for stream in &streams {
                 let verification = Verification {

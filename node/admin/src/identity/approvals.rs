@@ -125,7 +125,8 @@ impl IdentityHandler {
             return Ok(None);
         };
         let user = view.get::<Users>(&(approval.tenant_id, approval.user_id))?.ok_or_else(stale)?;
-        (actor.tenant, actor.user) = (user.tenant_id, user.email.clone());
+        actor.tenant = user.tenant_id;
+        actor.user = user.email.clone();
         if approval.revoked_at.is_some() || approval.expires_at.is_some_and(|at| at <= now_us()) {
             return Err(stale());
         }

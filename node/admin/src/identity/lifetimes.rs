@@ -53,7 +53,8 @@ pub(super) fn sign_in_limit(view: &View<'_>, tenant: TenantId) -> Result<Option<
 pub(super) fn origin(view: &View<'_>, mut key: TokenKey) -> Result<(Token, TokenKind), Error> {
     let mut detail = tokens::detail(view, key)?;
     while let (TokenKind::Session, Some(parent)) = (detail.kind, detail.parent) {
-        (key, detail) = (parent, tokens::detail(view, parent)?);
+        key = parent;
+        detail = tokens::detail(view, parent)?;
     }
     Ok((tokens::by_id(view, key)?.ok_or_else(|| not_found("the token"))?, detail.kind))
 }
@@ -115,7 +116,8 @@ impl IdentityHandler {
         caller: &Caller,
         r: &pb::CreateTokenRequest,
     ) -> Result<Option<i64>, Error> {
-        let (view, by) = (self.base.services().catalog.view(), &caller.principal);
+        let view = self.base.services().catalog.view();
+        let by = &caller.principal;
         let limit = view.get::<TokenLimits>(&by.tenant_id)?;
         let limit = limit.filter(|_| !caller.can(Action::ManageTokens));
         let latest = limit.and_then(|seconds| requested_expiry(seconds, now_us()));
@@ -144,7 +146,8 @@ impl IdentityHandler {
         request: Request<pb::GetTokenLimitRequest>,
     ) -> Result<pb::TokenLimit, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
-        let (view, tenant) = (self.base.services().catalog.view(), caller.tenant.id);
+        let view = self.base.services().catalog.view();
+        let tenant = caller.tenant.id;
         let found = match sign_in_limit(&view, tenant)?.filter(|_| caller.can(Action::ManageTokens))
         {
             Some(seconds) => exceeding(&view, tenant, requested_expiry(seconds, now_us()))?,
@@ -158,7 +161,8 @@ impl IdentityHandler {
         request: Request<pb::SetTokenLimitRequest>,
     ) -> Result<pb::TokenLimit, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageTokens)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         let expected = Resource::TokenLimit(tenant).at(&r.etag);
         let by = self.base.requester(&caller, &r.request_id, &r)?.expecting(expected);
         check_limit(r.seconds)?;
@@ -178,7 +182,8 @@ impl IdentityHandler {
         caller: &Caller,
         exceeding: &[Token],
     ) -> Result<pb::TokenLimit, Error> {
-        let (by, tenant) = (&caller.principal, caller.tenant.id);
+        let by = &caller.principal;
+        let tenant = caller.tenant.id;
         let own = allowance(view, (by.tenant_id, by.token_id))?.filter(|_| by.tenant_id == tenant);
         let seconds = view.get::<TokenLimits>(&tenant)?;
         Ok(pb::TokenLimit {

@@ -33,7 +33,9 @@ impl IdentityHandler {
         request: Request<pb::InviteUserRequest>,
     ) -> Result<pb::CreateTokenResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
-        let (r, tenant, principal) = (request.into_inner(), caller.tenant.id, caller.principal);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
+        let principal = caller.principal;
         self.require_lasting_access(&principal, "create an invitation")?;
         self.check_passwords_allowed(tenant)?;
         let user = self.base.user(tenant, &r.user)?;
@@ -69,7 +71,8 @@ impl IdentityHandler {
         let token =
             token.filter(|_| given.code.starts_with(INVITATION_PREFIX)).ok_or_else(ended)?;
         let user = self.base.user(token.tenant_id, &token.user_id.to_string())?;
-        (actor.tenant, actor.user) = (user.tenant_id, user.email.clone());
+        actor.tenant = user.tenant_id;
+        actor.user = user.email.clone();
         if token.revoked_at.is_some() || token.expires_at.is_some_and(|at| at <= now_us()) {
             return Err(ended());
         }
@@ -86,7 +89,8 @@ impl IdentityHandler {
     ) -> Result<Proof, Error> {
         let email = given.email.trim().to_lowercase();
         let found = self.find_password(tenant, given.email.trim(), actor)?;
-        let (logins, from) = (Arc::clone(&self.logins), client(actor.client.address));
+        let logins = Arc::clone(&self.logins);
+        let from = client(actor.client.address);
         logins.failures.check(&counters(&email, from), Instant::now())?;
         let text = given.password.clone();
         // Checking again while holding the only permit makes the limit exact for parallel attempts.
@@ -159,12 +163,14 @@ impl IdentityHandler {
             all.retain(|(user, _)| user.email == email);
         }
         let Some((user, stored)) = all.pop().filter(|_| all.is_empty()) else { return Ok(None) };
-        (actor.tenant, actor.user) = (user.tenant_id, user.email.clone());
+        actor.tenant = user.tenant_id;
+        actor.user = user.email.clone();
         Ok(Some((user, stored)))
     }
 
     async fn set_password(&self, user: User, text: &str, by: Credential) -> Result<Proof, Error> {
-        let (tenant, text) = (self.active_tenant_of(&user)?.id, text.to_owned());
+        let tenant = self.active_tenant_of(&user)?.id;
+        let text = text.to_owned();
         let new = self.while_hashing(move || password::hash(&text)).await?;
         let proof = Credential::Password(new.salt);
         let set = IdentityCommand::SetPassword {

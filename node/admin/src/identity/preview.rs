@@ -20,7 +20,8 @@ impl IdentityHandler {
         request: Request<pb::StartPreviewRequest>,
     ) -> Result<pb::CreateTokenResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageTokens)?;
-        let (by, tenant) = (&caller.principal, caller.tenant.id);
+        let by = &caller.principal;
+        let tenant = caller.tenant.id;
         let user = self.base.user(tenant, &request.get_ref().user)?;
         self.active_tenant_of(&user).map_err(|e| lakewright_proto::invalid(e.message))?;
         // Past previews would fill the tenant's quota of tokens.
@@ -44,7 +45,8 @@ impl IdentityHandler {
             by: Some(Credential::Token(origin)),
         };
         self.base.propose(by, "", Command::Identity(issue)).await?;
-        let (token, secret) = (Some(self.describe_token(&token)?), secret.expose().to_owned());
+        let token = Some(self.describe_token(&token)?);
+        let secret = secret.expose().to_owned();
         Ok(pb::CreateTokenResponse { token, secret })
     }
 }

@@ -26,7 +26,8 @@ impl IdentityHandler {
     ) -> Result<pb::IdentityProvider, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
         self.require_lasting_access(&caller.principal, "set an identity provider")?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         let expected = Resource::Provider(tenant).at(&r.etag);
         let by = self.base.requester(&caller, &r.request_id, &r)?.expecting(expected);
         if r.encoded_len() > MAX_SETTINGS_BYTES {
@@ -77,7 +78,8 @@ impl IdentityHandler {
     }
 
     pub(crate) fn registration(&self, tenant: TenantId) -> Result<Option<Registration>, Error> {
-        let (services, key) = (self.base.services(), IdentityProvider::secret_key(tenant));
+        let services = self.base.services();
+        let key = IdentityProvider::secret_key(tenant);
         let (provider, sealed) = {
             let view = services.catalog.view();
             (view.get::<IdentityProviders>(&tenant)?, view.get::<Secrets>(&key)?)

@@ -162,10 +162,12 @@ impl IdentityHandler {
     fn prove_token(&self, secret: &str, in_link: bool, actor: &mut Actor) -> Result<Proof, Error> {
         let authenticator = &self.logins.authenticator;
         let record = authenticator.find(secret)?;
-        (actor.tenant, actor.user) = (record.tenant.id, record.user.email.clone());
+        actor.tenant = record.tenant.id;
+        actor.user = record.user.email.clone();
         actor.client.token = Some(record.token.id);
         authorize(&authenticator.bearer(secret)?, Action::ManageOwnTokens, record.tenant.id)?;
-        let (key, ends) = ((record.tenant.id, record.token.id), record.token.expires_at);
+        let key = (record.tenant.id, record.token.id);
+        let ends = record.token.expires_at;
         let link = Some(record.token).filter(|token| token.name == LINK_TOKEN_NAME);
         let parent = match link {
             Some(_) => tokens::detail(&self.base.services().catalog.view(), key)?.parent,

@@ -46,7 +46,8 @@ impl IdentityHandler {
         &self,
         r: pb::BeginSingleSignOnRequest,
     ) -> Result<pb::BeginSingleSignOnResponse, Error> {
-        let (found, is_named) = (self.tenant_to_sign_in(&r.tenant)?, !r.tenant.is_empty());
+        let found = self.tenant_to_sign_in(&r.tenant)?;
+        let is_named = !r.tenant.is_empty();
         if r.through_console && (found.is_some() || !is_named) {
             return self.begin_approval(found.as_ref(), is_named);
         }
@@ -60,7 +61,8 @@ impl IdentityHandler {
         let redirect = (!r.redirect_base.is_empty()).then(|| format!("{}/{slug}", r.redirect_base));
         let _permit = self.provider_permit(tenant).await?;
         let started = self.logins.oidc.begin(&client, redirect).await?;
-        let (issuer, expires_at) = (client.provider.issuer, now_us() + FLOW_LIFETIME_US);
+        let issuer = client.provider.issuer;
+        let expires_at = now_us() + FLOW_LIFETIME_US;
         Ok(pb::BeginSingleSignOnResponse {
             flow: self.seal_flow(&Flow {
                 tenant,
@@ -126,13 +128,15 @@ impl IdentityHandler {
         provider: &IdentityProvider,
         actor: &mut Actor,
     ) -> Result<Proof, Error> {
-        let (catalog, tenant) = (&self.base.services().catalog, actor.tenant);
+        let catalog = &self.base.services().catalog;
+        let tenant = actor.tenant;
         actor.user.clone_from(&person.email);
         let roles = mapped_roles(provider, &person);
         let mut detail = AccountDetail::default();
         detail.object_id.clone_from(&person.object_id);
         detail.groups.extend(person.groups.iter().cloned());
-        let (issuer, subject) = (provider.issuer.clone(), person.subject.clone());
+        let issuer = provider.issuer.clone();
+        let subject = person.subject.clone();
         let account = ExternalAccount { issuer, subject, detail };
         let denied = || {
             let what =

@@ -168,7 +168,8 @@ impl IdentityHandler {
             );
             return Err(Error::new(ErrorCode::AlreadyExists, text));
         };
-        let (token, secret) = (Some(self.describe_token(&token)?), secret.expose().to_owned());
+        let token = Some(self.describe_token(&token)?);
+        let secret = secret.expose().to_owned();
         Ok(pb::CreateTokenResponse { token, secret })
     }
 
@@ -269,7 +270,8 @@ mod tests {
 
     #[test]
     fn only_admins_manage_tokens_of_other_users() {
-        let (tenant, other) = (TenantId::generate(), UserId::generate());
+        let tenant = TenantId::generate();
+        let other = UserId::generate();
         let ann = principal(tenant, Role::Analyst);
         assert_eq!(
             token_owner_filter(&ann, tenant, None).unwrap(),
@@ -292,7 +294,8 @@ mod tests {
 
     #[test]
     fn token_cannot_outlive_the_token_that_created_it() {
-        let (now, day) = (5_000_000, 24 * 3_600 * 1_000_000);
+        let now = 5_000_000;
+        let day = 24 * 3_600 * 1_000_000;
         let requested = |ttl_seconds| requested_expiry(ttl_seconds, now);
         assert_eq!(
             (requested(0), requested(2), requested(u64::MAX)),

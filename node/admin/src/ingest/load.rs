@@ -43,7 +43,8 @@ impl LoadHandler {
             true => &[Action::ManagePacks],
             false => &[Action::ManageConnectors, Action::RunConnectors],
         };
-        let (by, tenant) = (&caller.principal, caller.tenant.id);
+        let by = &caller.principal;
+        let tenant = caller.tenant.id;
         let refusal = actions.iter().find_map(|action| authorize(by, *action, tenant).err());
         let is_granted = refusal.is_some();
         if let Some(refusal) = refusal
@@ -53,7 +54,8 @@ impl LoadHandler {
             return Err(refusal);
         }
         let id = self.retries.retryable(Some(&caller.principal), "load_files", &mut first)?;
-        let (loads, lake) = (Arc::clone(&self.loads), lake_of(self, caller, is_granted));
+        let loads = Arc::clone(&self.loads);
+        let lake = lake_of(self, caller, is_granted);
         let load = async move { Ok(ReceiverStream::new(loads.start(lake, first, rest))) };
         self.retries.once_streaming(id.map(Retryable::without_response), Box::pin(load)).await
     }

@@ -109,7 +109,9 @@ impl Upload {
 
     /// Adds rows to the Parquet file, and returns a lower bound of their size as JSON.
     fn add_columns(&mut self, batch: &RecordBatch) -> Result<usize, ArrowError> {
-        let (mut fields, mut columns, mut bytes) = (Vec::new(), Vec::new(), 0);
+        let mut fields = Vec::new();
+        let mut columns = Vec::new();
+        let mut bytes = 0;
         for (field, column) in batch.schema_ref().fields().iter().zip(batch.columns()) {
             // The dictionaries of several batches could together overflow their index type.
             let column = match column.data_type() {

@@ -79,12 +79,15 @@ impl AlertHandler {
     /// Returns the unresolved alerts other than conditions, newest first. Only lasting failures
     /// are older than `oldest`.
     pub(crate) fn unresolved(&self, tenant: TenantId, oldest: i64) -> Result<Vec<Alert>, Error> {
-        let (mut all, mut open) = (Vec::<Alert>::new(), Vec::new());
+        let mut all = Vec::<Alert>::new();
+        let mut open = Vec::new();
         self.base.services().catalog.each::<Alerts>(&tenant, |_, alert| all.push(alert))?;
-        let (mut seen, mut dismissed, mut listed) =
-            (HashSet::new(), HashSet::new(), HashSet::new());
+        let mut seen = HashSet::new();
+        let mut dismissed = HashSet::new();
+        let mut listed = HashSet::new();
         for alert in all.into_iter().rev() {
-            let (kind, own) = (alert.kind.as_str(), group(&alert.kind, alert.connector));
+            let kind = alert.kind.as_str();
+            let own = group(&alert.kind, alert.connector);
             if kind == ALERTS_DISMISSED {
                 dismissed.insert(alert.subject.clone());
                 continue;
@@ -111,7 +114,8 @@ impl AlertHandler {
     ) -> Result<pb::DismissAlertsResponse, Error> {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::RunConnectors)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         let connector: Option<ConnectorId> =
             if r.connector_id.is_empty() { None } else { Some(r.connector_id.parse()?) };
         let open = self.unresolved(tenant, i64::MIN)?;
@@ -134,7 +138,8 @@ impl AlertHandler {
         request: Request<pb::ListOpenAlertsRequest>,
     ) -> Result<pb::ListAlertsResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadAlerts)?;
-        let (tenant, catalog) = (caller.tenant.id, &self.base.services().catalog);
+        let tenant = caller.tenant.id;
+        let catalog = &self.base.services().catalog;
         let oldest = match request.get_ref().include_older {
             true => i64::MIN,
             false => lakewright_storage::clock::now_us() - RECENT_FOR,
@@ -182,7 +187,8 @@ impl AlertHandler {
         let before = position::<Alerts, u64>(&r.page_token)?.unwrap_or(u64::MAX);
         let end = limit(r.page_size);
         let mut alerts = Vec::new();
-        let (catalog, tenant) = (&self.base.services().catalog, caller.tenant.id);
+        let catalog = &self.base.services().catalog;
+        let tenant = caller.tenant.id;
         if wanted.kind.is_none() && wanted.connector.is_none() && wanted.run.is_none() {
             catalog.back::<Alerts>(&tenant, Some(&(tenant, before)), |(_, at), alert| {
                 alerts.push((at, alert));
@@ -283,7 +289,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let store = Arc::new(CatalogStore::open(dir.path(), 1 << 20).unwrap().0);
         let catalog = Catalog::new(Arc::clone(&store), Arc::new(LocalProposer::new(store)));
-        let (tenant, connector) = (TenantId::generate(), ConnectorId::generate());
+        let tenant = TenantId::generate();
+        let connector = ConnectorId::generate();
         let raise = |kind: &str, connector, run| {
             let alert = Alert { connector, run, ..Alert::new(tenant, kind, "subject", "message") };
             let catalog = catalog.clone();
@@ -304,7 +311,8 @@ mod tests {
 
     #[test]
     fn filter_matches_kind_connector_and_run() {
-        let (connector, run) = (ConnectorId::generate(), RunId::generate());
+        let connector = ConnectorId::generate();
+        let run = RunId::generate();
         let alert = Alert {
             connector: Some(connector),
             run: Some(run),

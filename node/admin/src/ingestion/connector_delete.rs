@@ -95,7 +95,8 @@ impl ConnectorHandler {
 
     /// Stores an encrypted digest of credentials that are the only sign of their account.
     async fn remember_credentials(&self, record: &Connector) -> Result<(), Error> {
-        let (catalog, field) = (&self.base.services().catalog, Connector::CREDENTIALS_DIGEST);
+        let catalog = &self.base.services().catalog;
+        let field = Connector::CREDENTIALS_DIGEST;
         let config = configuration(self.base.services(), record).ok();
         let Some(digest) = config.and_then(|config| credentials_digests(&config).pop()) else {
             return Ok(());
@@ -126,7 +127,8 @@ impl ConnectorHandler {
         mut new: Connector,
         config: &Value,
     ) -> Result<(Connector, Option<Alert>), Error> {
-        let (earlier, field) = (self.predecessors(&new)?, Connector::CREDENTIALS_DIGEST);
+        let earlier = self.predecessors(&new)?;
+        let field = Connector::CREDENTIALS_DIGEST;
         let Some(last) = earlier.first().filter(|_| new.configured_scope().is_none()) else {
             return Ok((new, None));
         };

@@ -196,14 +196,17 @@ impl DeadLetterHandler {
             self.of_entity(&caller.tenant, &r.entity)?,
             equals("reason", &r.reason),
         ]);
-        let (size, mut cursor) = (limit(r.page_size), Cursor::parse(NEWEST_FIRST, &r.page_token)?);
-        let (mut dead_letters, mut checks) = (Vec::new(), History::default());
+        let size = limit(r.page_size);
+        let mut cursor = Cursor::parse(NEWEST_FIRST, &r.page_token)?;
+        let mut dead_letters = Vec::new();
+        let mut checks = History::default();
         let mut resolved = 0;
         loop {
             let count = if r.open_only { OPEN_PAGE } else { size };
             let mut rows = self.letters(&caller.tenant, &wanted, &cursor, count).await?;
             self.mark_letters(&caller.tenant, &mut checks, &mut rows.entries).await?;
-            let (services, tenant) = (self.base.services(), caller.tenant.id);
+            let services = self.base.services();
+            let tenant = caller.tenant.id;
             if !r.open_only {
                 let (mut dead_letters, next_page_token) = rows.into_page(cursor);
                 close_resolved(services, tenant, &mut dead_letters, &[Accepted, Superseded])
@@ -245,11 +248,13 @@ impl DeadLetterHandler {
             of_run,
             self.of_entity(&caller.tenant, &r.entity)?,
         ]);
-        let (mut counts, mut open) = (BTreeMap::<[String; 3], pb::DeadLetterGroup>::new(), 0);
+        let mut counts = BTreeMap::<[String; 3], pb::DeadLetterGroup>::new();
+        let mut open = 0;
         let count = |letters: Vec<pb::DeadLetter>| {
             for letter in letters.into_iter().filter(|letter| letter.open) {
                 let group = counts.entry([letter.entity, letter.reason, letter.rule]).or_default();
-                (group.detail, group.last_rejected_at) = (letter.detail, letter.rejected_at);
+                group.detail = letter.detail;
+                group.last_rejected_at = letter.rejected_at;
                 group.count += 1;
                 open += 1;
             }
@@ -377,7 +382,8 @@ impl DeadLetterHandler {
         closed_by: &[Resolution],
         mut visit: impl FnMut(Vec<pb::DeadLetter>) -> bool,
     ) -> Result<bool, Error> {
-        let (mut checks, mut cursor) = (History::default(), Cursor::new(OLDEST_FIRST));
+        let mut checks = History::default();
+        let mut cursor = Cursor::new(OLDEST_FIRST);
         loop {
             let Rows { mut entries, keys, has_more } =
                 self.letters(tenant, wanted, &cursor, MAX_ADDRESSES).await?;

@@ -28,8 +28,8 @@ impl ConnectorHandler {
         ids.dedup();
         if let Some(before) = &requested.ended_before {
             let before = before.seconds.saturating_mul(1_000_000);
-            let (catalog, named) =
-                (&self.base.services().catalog, ids.iter().copied().collect::<HashSet<RunId>>());
+            let catalog = &self.base.services().catalog;
+            let named = ids.iter().copied().collect::<HashSet<RunId>>();
             let mut failed = None;
             let found = catalog.each::<Runs>(&caller.tenant.id, |(_, id), run| {
                 let is_old = run.ended_at.is_some_and(|end| end < before) && !named.contains(&id);

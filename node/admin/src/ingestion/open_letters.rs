@@ -29,7 +29,8 @@ struct ShardHistory {
 
 impl ShardHistory {
     fn read(catalog: &Catalog, tenant: TenantId, shard: ShardId) -> Result<Self, Error> {
-        let (view, mut history) = (catalog.view(), Self::default());
+        let view = catalog.view();
+        let mut history = Self::default();
         if view.get::<Shards>(&shard)?.is_some_and(|s| s.tenant_id == tenant) {
             history.last_replays = view.last_replays(shard)?;
             history.withdrawn = view.withdrawn(shard)?;
@@ -96,7 +97,8 @@ impl History {
 }
 
 pub(super) fn close(letter: &mut pb::DeadLetter, how: &str) {
-    (letter.open, letter.closed_as) = (false, how.to_owned());
+    letter.open = false;
+    letter.closed_as = how.to_owned();
 }
 
 /// Closes the open dead letters that were resolved in one of these ways, and returns their count.
@@ -110,7 +112,8 @@ pub(crate) async fn close_resolved(
         services.catalog.view().scan::<Tables>(&(tenant, Layer::Silver)).map_err(Error::from)?;
     let mut closed = 0;
     for (_, table) in tables {
-        let (mut candidates, mut addresses) = (Vec::new(), BTreeSet::new());
+        let mut candidates = Vec::new();
+        let mut addresses = BTreeSet::new();
         for letter in &mut *letters {
             if letter.open && letter.entity == table.subject && !letter.source_key.is_empty() {
                 let address: RecordAddress = letter.address.parse()?;
@@ -230,7 +233,8 @@ mod tests {
 
     #[test]
     fn dead_letter_is_open_until_its_record_is_replayed() {
-        let (read, replay) = (RunId::generate(), RunId::generate());
+        let read = RunId::generate();
+        let replay = RunId::generate();
         assert!(is_open(None, &letter(read, "3/17", "schema")).unwrap());
         assert!(!is_open(Some(&replay), &letter(read, "3/17", "schema")).unwrap());
         assert!(
@@ -241,7 +245,8 @@ mod tests {
 
     #[test]
     fn replay_skips_closed_and_truncated_records_and_counts_each_once() {
-        let (read, replay) = (RunId::generate(), RunId::generate());
+        let read = RunId::generate();
+        let replay = RunId::generate();
         let last: HashMap<u64, RunId> = [(1, replay), (2, replay)].into();
         let mut letters = vec![
             letter(read, "3/1", "schema"),

@@ -41,7 +41,8 @@ impl QualityHandler {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadQuality)?;
         let r = request.into_inner();
         let wanted = filter([equals("entity", &r.entity), equals("ingestion_run_id", &r.run_id)]);
-        let (size, cursor) = (limit(r.page_size), Cursor::parse(SCORE_ORDER, &r.page_token)?);
+        let size = limit(r.page_size);
+        let cursor = Cursor::parse(SCORE_ORDER, &r.page_token)?;
         let sql = format!(
             "SELECT r.entity, r.ingestion_run_id, r.connector_id, COUNT(*) AS total,
                     SUM(CASE WHEN is_valid THEN 1 ELSE 0 END) AS valid,
@@ -54,7 +55,8 @@ impl QualityHandler {
              GROUP BY 1, 2, 3"
         );
         let score = |c: &Columns<'_>, row: usize| {
-            let (total, valid) = (c.number("total", row)?, c.number("valid", row)?);
+            let total = c.number("total", row)?;
+            let valid = c.number("valid", row)?;
             Ok(pb::QualityScore {
                 entity: c.text("entity", row)?,
                 ingestion_run_id: c.text("ingestion_run_id", row)?,
@@ -83,7 +85,8 @@ impl QualityHandler {
             .then(|| "(cardinality(failed_rules) > 0 OR cardinality(warnings) > 0)".to_owned());
         let wanted =
             filter([equals("entity", &r.entity), equals("ingestion_run_id", &r.run_id), failed]);
-        let (size, cursor) = (limit(r.page_size), Cursor::parse(RESULT_ORDER, &r.page_token)?);
+        let size = limit(r.page_size);
+        let cursor = Cursor::parse(RESULT_ORDER, &r.page_token)?;
         let sql = format!("SELECT * FROM system.data_quality_results {wanted}");
         let shows_keys =
             self.base.permit(&caller.principal, Action::ReadRawData, caller.tenant.id).is_ok();

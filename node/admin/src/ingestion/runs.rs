@@ -86,7 +86,8 @@ impl ConnectorHandler {
         stream: &str,
         scope: RunScope,
     ) -> Result<Option<Run>, Error> {
-        let (view, tenant) = (self.base.services().catalog.view(), record.tenant_id);
+        let view = self.base.services().catalog.view();
+        let tenant = record.tenant_id;
         let Some(id) = view.get::<OpenRuns>(&(tenant, record.id, scope.open_name(stream)))? else {
             return Ok(None);
         };
@@ -159,7 +160,9 @@ impl ConnectorHandler {
                     .await?;
             }
         }
-        let (mut started, mut still_read, mut active_runs) = (Vec::new(), Vec::new(), Vec::new());
+        let mut started = Vec::new();
+        let mut still_read = Vec::new();
+        let mut active_runs = Vec::new();
         for stream in streams {
             let before = self.active_run(&record, &stream, scope)?;
             match runs::start(
@@ -235,7 +238,8 @@ impl ConnectorHandler {
         };
         // The token has the last returned run ID. IDs are ordered by time.
         let before = position::<Run, _>(&r.page_token)?;
-        let (catalog, size) = (&self.base.services().catalog, limit(r.page_size));
+        let catalog = &self.base.services().catalog;
+        let size = limit(r.page_size);
         let mut rows = if only.is_none() && status.is_none() {
             newest(catalog, caller.tenant.id, before, size + 1)?
         } else {
@@ -459,7 +463,8 @@ mod tests {
             status,
             ..Tenant::new(TenantId::generate(), "acme".into(), "Acme".into(), "free".into(), 0)
         };
-        let (active, suspended) = (tenant(TenantStatus::Active), tenant(TenantStatus::Suspended));
+        let active = tenant(TenantStatus::Active);
+        let suspended = tenant(TenantStatus::Suspended);
         let code = |t: &Tenant, s, open: Option<&RunId>| {
             may_start(t, &connector(s), open).unwrap_err().code
         };

@@ -104,7 +104,8 @@ impl UploadHandler {
             true => (MAX_MODEL_BYTES, "use a smaller model"),
             false => (MAX_BYTES, "create a connector that reads it in place"),
         };
-        let (mut bytes, mut piece) = (0u64, Some(first));
+        let mut bytes = 0u64;
+        let mut piece = Some(first);
         let taken = loop {
             let Some(now) = piece.take() else { break Ok(()) };
             bytes += now.data.len() as u64;

@@ -26,8 +26,9 @@ impl LakeHandler {
     ) -> Result<pb::SubjectErasurePlan, Error> {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
-        let (r, tenant, services) =
-            (request.into_inner(), caller.tenant.id, self.base.services().clone());
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
+        let services = self.base.services().clone();
         let handler = self.clone();
         let scan = Box::pin(async move {
             erasures::plan(
@@ -120,7 +121,8 @@ impl LakeHandler {
         let r = request.get_ref();
         let after = pages::position::<pb::SubjectErasure, u32>(&r.page_token)?.unwrap_or(r.after);
         let size = if r.page_size == 0 { PAGE } else { pages::limit(r.page_size) };
-        let (from, to) = ((tenant, after.saturating_add(1)), (tenant, u32::MAX));
+        let from = (tenant, after.saturating_add(1));
+        let to = (tenant, u32::MAX);
         let mut page =
             self.base.services().catalog.view().between::<SubjectErasures>(&from, &to, size + 1)?;
         let has_more = page.len() > size;

@@ -16,7 +16,8 @@ impl LakeHandler {
         request: Request<pb::ListLanceDatasetsRequest>,
     ) -> Result<pb::ListLanceDatasetsResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
-        let (r, all) = (request.get_ref(), self.lance_datasets(caller.tenant.id).await?.datasets);
+        let r = request.get_ref();
+        let all = self.lance_datasets(caller.tenant.id).await?.datasets;
         let (datasets, next_page_token) =
             page(all, r.page_size, &r.page_token, |dataset| dataset.index.clone())?;
         Ok(pb::ListLanceDatasetsResponse { datasets, next_page_token })
@@ -28,7 +29,8 @@ impl LakeHandler {
     ) -> Result<pb::ListLanceDatasetsResponse, Error> {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
-        let (tenant, lance) = (caller.tenant.id, self.lance.clone());
+        let tenant = caller.tenant.id;
+        let lance = self.lance.clone();
         if !lance.is_enabled {
             let message = "Lance datasets are disabled; set `lance.enabled = true` on the node";
             return Err(Error::new(ErrorCode::Conflict, message));

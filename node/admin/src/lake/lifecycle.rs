@@ -137,7 +137,8 @@ impl LakeHandler {
     ) -> Result<pb::Hold, Error> {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         validate_slug("hold name", &r.name)?;
         if r.reason.len() > MAX_REASON {
             return Err(invalid(format!("the reason is limited to {MAX_REASON} bytes")));

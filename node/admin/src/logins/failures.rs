@@ -77,7 +77,8 @@ impl Failures {
         for counter in counters {
             let (end, count) = slots.entry(self.slot(*counter)).or_insert((now, 0));
             if *end <= now {
-                (*end, *count) = (now + WINDOW, 0);
+                *end = now + WINDOW;
+                *count = 0;
             }
             *count += 1;
         }
@@ -90,7 +91,8 @@ mod tests {
 
     #[test]
     fn a_limit_holds_until_its_window_ends() {
-        let (failures, start) = (Failures::default(), Instant::now());
+        let failures = Failures::default();
+        let start = Instant::now();
         let counters = [Counter::AccountAndClient("a", None), Counter::Account("a")];
         for now in [start, start + WINDOW] {
             for _ in 0..5 {
@@ -104,7 +106,8 @@ mod tests {
 
     #[test]
     fn a_client_at_its_limit_has_one_attempt_for_each_account() {
-        let (failures, now) = (Failures::default(), Instant::now());
+        let failures = Failures::default();
+        let now = Instant::now();
         let counters = [Counter::AccountAndClient("a", None), Counter::Client(None)];
         (0..50).for_each(|_| failures.count(&counters[1..], now));
         assert!(failures.check(&counters, now).is_ok());

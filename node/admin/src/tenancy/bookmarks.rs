@@ -95,8 +95,8 @@ impl BookmarkHandler {
         all.sort_by_cached_key(|(_, bookmark)| bookmark.name.to_lowercase());
         let all =
             all.into_iter().map(|(key, found)| describe(&key, found, &caller.principal.email));
-        let (r, key) =
-            (request.get_ref(), |b: &pb::Bookmark| pages::key(&[&b.name.to_lowercase(), &b.id]));
+        let r = request.get_ref();
+        let key = |b: &pb::Bookmark| pages::key(&[&b.name.to_lowercase(), &b.id]);
         let (bookmarks, next_page_token) = page(all.collect(), r.page_size, &r.page_token, key)?;
         Ok(pb::ListBookmarksResponse { bookmarks, next_page_token })
     }

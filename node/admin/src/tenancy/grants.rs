@@ -116,7 +116,8 @@ impl GrantHandler {
         request: Request<pb::ListAccessRulesRequest>,
     ) -> Result<pb::ListAccessRulesResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
-        let (r, session) = (request.get_ref(), self.base.engine().session(caller.tenant.id, None)?);
+        let r = request.get_ref();
+        let session = self.base.engine().session(caller.tenant.id, None)?;
         let etag = session.stored_rules()?.revision.etag();
         // The statements form a script in which order matters, so all pages are of one revision.
         let (of, token) = r.page_token.split_once('.').unwrap_or((&etag, &r.page_token));
@@ -138,7 +139,8 @@ impl GrantHandler {
         request: Request<pb::GetUserAccessRequest>,
     ) -> Result<pb::UserAccess, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
-        let (by, tenant) = (&caller.principal, caller.tenant.id);
+        let by = &caller.principal;
+        let tenant = caller.tenant.id;
         let name =
             Some(&request.get_ref().user).filter(|name| !name.is_empty()).unwrap_or(&by.email);
         if *name != by.email || by.tenant_id != tenant || request.get_ref().all {

@@ -66,7 +66,8 @@ impl TenantHandler {
             max_connections: plan.max_connections,
             query_timeout_ms: plan.query_timeout_ms,
         };
-        let (etag, expected) = (limits.etag(), Resource::Plan(plan.name.clone()).at(&r.etag));
+        let etag = limits.etag();
+        let expected = Resource::Plan(plan.name.clone()).at(&r.etag);
         let command = Command::Usage(UsageCommand::SetPlan(plan.name.clone(), limits));
         self.base.propose_if(&caller.principal, &r.request_id, expected, command).await?;
         Ok(pb::Plan { etag, ..plan })

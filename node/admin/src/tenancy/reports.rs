@@ -196,7 +196,8 @@ impl ReportHandler {
         request: Request<pb::ListReportsRequest>,
     ) -> Result<pb::ListReportsResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        let (handler, r) = (self.clone(), request.into_inner());
+        let handler = self.clone();
+        let r = request.into_inner();
         off_thread(move || {
             let reader = Reader::new(handler.base.session_of(&caller, None)?)?;
             let mut all = handler.listed_reports(&caller, &reader, !r.menu)?;
@@ -216,7 +217,8 @@ impl ReportHandler {
         request: Request<pb::ReportRequest>,
     ) -> Result<pb::Report, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        let (handler, id) = (self.clone(), request.into_inner().id);
+        let handler = self.clone();
+        let id = request.into_inner().id;
         off_thread(move || handler.whole_report(&caller, &handler.report(&caller, &id)?)).await
     }
 
@@ -277,7 +279,8 @@ impl ReportHandler {
             id => Some(self.report(&caller, id)?),
         };
         let key = old.as_ref().map_or_else(|| Ok(new_key(&caller)), |old| old.owned(&caller))?;
-        let (new, session) = (bookmark_of(report.clone())?, self.base.session_of(&caller, None)?);
+        let new = bookmark_of(report.clone())?;
+        let session = self.base.session_of(&caller, None)?;
         // A block that has stopped working must not prevent changes to the others.
         let is_kept =
             |block: &Block| old.as_ref().is_some_and(|old| old.report.blocks.contains(block));
@@ -288,7 +291,8 @@ impl ReportHandler {
             }
         }
         let watch = self.base.services().catalog.view().get::<Watches>(&key)?;
-        let (by, expected) = (&caller.principal, Resource::Bookmark(key.clone()).at(&r.etag));
+        let by = &caller.principal;
+        let expected = Resource::Bookmark(key.clone()).at(&r.etag);
         self.base
             .propose_if(by, "", expected, Command::SetBookmark(key.clone(), Some(new.clone())))
             .await?;
@@ -339,7 +343,8 @@ impl ReportHandler {
     }
 
     fn user_reports(&self, caller: &Caller, with_shared: bool) -> Result<Vec<Found>, Error> {
-        let (catalog, user) = (&self.base.services().catalog, caller.principal.user_id);
+        let catalog = &self.base.services().catalog;
+        let user = caller.principal.user_id;
         let mut stored = catalog.view().scan::<Bookmarks>(&(caller.tenant.id, user))?;
         if with_shared {
             catalog.each::<Bookmarks>(&caller.tenant.id, |key, own| {

@@ -55,7 +55,8 @@ impl UserHandler {
         request: Request<pb::GetCallerRequest>,
     ) -> Result<pb::GetCallerResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
-        let (principal, tenant) = (caller.principal, caller.tenant);
+        let principal = caller.principal;
+        let tenant = caller.tenant;
         let user = self.base.user(principal.tenant_id, &principal.user_id.to_string())?;
         let token = self.identity.stored_token(principal.tenant_id, principal.token_id)?;
         let (permitted, denied): (Vec<Action>, Vec<Action>) = Action::ALL

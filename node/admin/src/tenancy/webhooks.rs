@@ -118,7 +118,8 @@ impl WebhookHandler {
     ) -> Result<pb::Webhook, Error> {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         let by = self.base.requester(&caller, &r.request_id, &r)?;
         let by = by.expecting(Resource::Webhook(tenant, r.name.clone()).at(&r.etag));
         let old = self.webhook(tenant, &r.name)?;
@@ -155,7 +156,8 @@ impl WebhookHandler {
         format: WebhookFormat,
         url: Option<&str>,
     ) -> Result<Option<SealedSecret>, Error> {
-        let (tenant, name) = (old.tenant_id, old.name.as_str());
+        let tenant = old.tenant_id;
+        let name = old.name.as_str();
         let stored = self.base.services().secrets.open_webhook(tenant, name, &old.secret).ok();
         let given = match format {
             WebhookFormat::Alerts => r.signing_secret.as_deref(),

@@ -12,7 +12,8 @@ pub(crate) fn confirm(what: &str, question: &str) -> Result<(), Error> {
     if !io::stdin().is_terminal() {
         return Err(refused(&format!("confirmation is required; add --yes. {what}")));
     }
-    let (what, question) = (printable(what), printable(question));
+    let what = printable(what);
+    let question = printable(question);
     let prompted = write!(io::stderr().lock(), "{what}\n{question} Type yes to confirm: ");
     let mut input = String::new();
     prompted

@@ -44,7 +44,8 @@ where
     R: Future<Output = Result<(Vec<T>, String), Status>>,
 {
     let limit = limit.unwrap_or(usize::MAX);
-    let (mut entries, mut token) = (Vec::new(), String::new());
+    let mut entries = Vec::new();
+    let mut token = String::new();
     // A token can lead to an empty page, so only another entry proves that there are more.
     while entries.len() <= limit {
         let size = (limit - entries.len()).saturating_add(1).min(1000) as u32;

@@ -93,7 +93,8 @@ async fn list(ctx: &Context) -> Result<(), Error> {
 }
 
 async fn show(ctx: &Context, user: Option<String>) -> Result<(), Error> {
-    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
     let request = GetUserAccessRequest { tenant, user: user.unwrap_or_default(), all: false };
     let found = admin.get_user_access(request).await.map_err(|s| explain(&s))?.into_inner();
     let user = views::user(&found.user.unwrap_or_default());

@@ -252,7 +252,8 @@ async fn save(ctx: &Context, config: &Config, file: &Path) -> Result<(), Error> 
     let (draft, _) = begin(file)?;
     let saved = survivor::save(config, &draft).await?;
     finish(&draft, file)?;
-    let (created, left_out) = (backup_message(&saved.backup), saved.left_out);
+    let created = backup_message(&saved.backup);
+    let left_out = saved.left_out;
     if left_out > 0 {
         ctx.out.remark(&format!(
             "skipped the last {left_out} log entries because they may not have been replicated"
@@ -284,8 +285,10 @@ async fn export(ctx: &Context, file: &Path) -> Result<(), Error> {
         .map_err(|s| explain(&s))?
         .into_inner();
     let (draft, mut out) = begin(file)?;
-    let (mut hasher, mut size, mut backup, mut sum) =
-        (Sha256::new(), 0u64, api::Backup::default(), String::new());
+    let mut hasher = Sha256::new();
+    let mut size = 0u64;
+    let mut backup = api::Backup::default();
+    let mut sum = String::new();
     while let Some(chunk) = chunks.message().await.map_err(|s| explain(&s))? {
         out.write_all(&chunk.data).map_err(&failed)?;
         hasher.update(&chunk.data);

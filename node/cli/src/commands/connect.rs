@@ -66,7 +66,9 @@ pub(crate) async fn run(ctx: &Context, args: ConnectArgs) -> Result<(), Error> {
         }
     }
     let (ctx, _) = Box::pin(local::ready(ctx)).await?;
-    let (mut admin, tenant, settings) = (ctx.admin().await?, ctx.tenant(), Some(settings));
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
+    let settings = Some(settings);
     if let Some(document) = args.print {
         let request = pb::DescribeSourcesRequest { tenant, settings };
         let aws = admin.describe_sources(request).await.map_err(|s| explain(&s))?.into_inner();

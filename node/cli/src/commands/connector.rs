@@ -228,7 +228,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             return match ctx.with_status(CONTACTING_SOURCE, admin.create_connector(request)).await {
                 Ok(c) => {
                     let c = c.into_inner();
-                    let (connector, kind) = (c.id.clone(), "key_scope_changed".to_owned());
+                    let connector = c.id.clone();
+                    let kind = "key_scope_changed".to_owned();
                     let request =
                         api::ListAlertsRequest { tenant, connector, kind, ..Default::default() };
                     // The connector exists even if the user may not list alerts.

@@ -14,7 +14,8 @@ pub(crate) async fn run(
     stream: String,
     check_only: bool,
 ) -> Result<(), Error> {
-    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
     let request = VerifyConnectorRequest {
         tenant: tenant.clone(),
         connector: name.to_owned(),

@@ -166,7 +166,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 all,
                 ..Default::default()
             };
-            let (mut dismissed, mut has_more) = (0, true);
+            let mut dismissed = 0;
+            let mut has_more = true;
             while has_more {
                 let done = admin.dismiss_dead_letters(request.clone()).await;
                 let done = done.map_err(|s| explain(&s))?.into_inner();

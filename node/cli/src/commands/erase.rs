@@ -300,7 +300,9 @@ fn show_remains(ctx: &Context, plan: &api::SubjectErasurePlan) {
 }
 
 async fn follow(ctx: &Context, mut erasure: api::SubjectErasure) -> Result<(), Error> {
-    let (mut admin, number, mut shown) = (ctx.admin().await?, erasure.number, String::new());
+    let mut admin = ctx.admin().await?;
+    let number = erasure.number;
+    let mut shown = String::new();
     ctx.out.hint(&format!("started erasure {number}; it continues if you stop waiting"));
     while erasure.completed_at.is_none() {
         if !erasure.suppressed {
@@ -362,7 +364,8 @@ async fn tenant_key(ctx: &Context) -> Result<String, Error> {
 }
 
 async fn list(ctx: &Context) -> Result<(), Error> {
-    let (mut rows, mut after) = (Vec::new(), Some(0));
+    let mut rows = Vec::new();
+    let mut after = Some(0);
     while let Some(number) = after {
         let erasures = page(ctx, number).await?.erasures;
         after = erasures.last().map(|erasure| erasure.number);

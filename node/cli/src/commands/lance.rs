@@ -17,7 +17,8 @@ pub(crate) enum Cmd {
 }
 
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
-    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
     let response = match cmd {
         Cmd::List => {
             let request = ListLanceDatasetsRequest { tenant, ..Default::default() };

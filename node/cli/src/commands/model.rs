@@ -171,7 +171,8 @@ async fn list(
     ctx: &Context,
     limit: Option<usize>,
 ) -> Result<Listed<lakewright_api::admin::Model>, Error> {
-    let (admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
     pages!(admin, limit, list_models, ListModelsRequest { tenant: tenant }, models)
         .map_err(|s| explain(&s))
 }

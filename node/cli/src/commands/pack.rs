@@ -138,7 +138,8 @@ pub(crate) async fn resolve_argument(
     admin: &mut Admin,
     pack: &str,
 ) -> Result<(String, Vec<PackFile>), Error> {
-    let (path, tenant) = (Path::new(pack), ctx.tenant());
+    let path = Path::new(pack);
+    let tenant = ctx.tenant();
     if path.is_dir() || path.is_file() && pack.contains(['.', '/']) {
         return Ok((String::new(), read_dir(path)?));
     }

@@ -155,7 +155,8 @@ pub(crate) async fn finished_run(
 
 /// Returns a notice if a run's last message lacks some of its alerts.
 fn omitted_alerts(ended: &RunProgress) -> Option<String> {
-    let (shown, id) = (ended.alerts.len(), &ended.run_id);
+    let shown = ended.alerts.len();
+    let id = &ended.run_id;
     ended.alerts_truncated.then(|| {
         format!("showing the first {shown} alerts of run {id}; see `lakewright quality alerts`")
     })
@@ -307,7 +308,8 @@ impl Rate {
         let seconds = |t: &Option<prost_types::Timestamp>| {
             t.as_ref().map_or(0.0, |t| t.seconds as f64 + f64::from(t.nanos) / 1e9)
         };
-        let (at, start) = (seconds(&p.at), seconds(&p.started_at));
+        let at = seconds(&p.at);
+        let start = seconds(&p.started_at);
         if p.status() != RunStatus::Running && at > start {
             if self.before.is_none() {
                 self.smooth = (p.records as f64 / (at - start), p.bytes as f64 / (at - start));

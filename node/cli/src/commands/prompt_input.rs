@@ -44,7 +44,8 @@ pub(crate) fn command(line: &str) -> Option<Command> {
 /// Splits input into complete statements and the remainder after the last `;`.
 pub(crate) fn statements(text: &str) -> (Vec<&str>, &str) {
     let mut found = Vec::new();
-    let (mut from, mut at) = (0, 0);
+    let mut from = 0;
+    let mut at = 0;
     while let Some(c) = text[at..].chars().next() {
         let rest = &text[at..];
         at += match c {

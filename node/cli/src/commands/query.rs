@@ -29,7 +29,8 @@ fn view(q: &RunningQuery) -> Value {
 }
 
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
-    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
     if let Cmd::Cancel { id } = cmd {
         let request = CancelQueryRequest { tenant, id: id.clone(), ..Default::default() };
         admin.cancel_query(request).await.map_err(|s| explain(&s))?;

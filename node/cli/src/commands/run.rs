@@ -219,7 +219,8 @@ async fn runs_to_follow(
 ) -> Result<Vec<String>, Error> {
     let mut ids: Vec<String> = started.runs.into_iter().map(|run| run.id).collect();
     for active in started.active_runs {
-        let (id, stream) = (&active.id, &active.entity);
+        let id = &active.id;
+        let stream = &active.entity;
         if active.mode() == api::RunMode::Streaming {
             ctx.out
                 .remark(&format!("not started: run {id} is streaming {stream}, and does not end"));

@@ -61,7 +61,8 @@ pub(super) fn secret_in(file: &Path) -> Result<String, Error> {
 }
 
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
-    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
     match cmd {
         Cmd::Create { name, index, kind, url, target, secret_file } => {
             let kind = match kind {

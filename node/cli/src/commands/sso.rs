@@ -92,7 +92,8 @@ fn preset(text: &str) -> Result<pb::AccessPreset, String> {
 }
 
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
-    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
     let response = match cmd {
         Cmd::Set(mut args) => {
             for provider_group in args.presets.iter().flat_map(|preset| preset.groups.clone()) {

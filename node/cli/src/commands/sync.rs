@@ -31,7 +31,8 @@ pub(crate) struct SyncArgs {
 }
 
 pub(crate) async fn run(ctx: &Context, args: SyncArgs) -> Result<(), Error> {
-    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
     let request = SyncConnectorRequest {
         tenant: tenant.clone(),
         connector: args.connector.clone(),
@@ -43,11 +44,13 @@ pub(crate) async fn run(ctx: &Context, args: SyncArgs) -> Result<(), Error> {
     let mut stream = match admin.sync_connector(request).await {
         Ok(stream) => stream.into_inner(),
         Err(status) => {
-            let (what, name) = (What::Connector, &args.connector);
+            let what = What::Connector;
+            let name = &args.connector;
             return Err(explain_with_suggestions(&admin, what, &tenant, name, status).await);
         }
     };
-    let (bar, mut last) = (progress::bar(ctx, &args.connector), SyncProgress::default());
+    let bar = progress::bar(ctx, &args.connector);
+    let mut last = SyncProgress::default();
     let outcome = loop {
         match stream.message().await {
             Ok(Some(progress)) => last = progress,

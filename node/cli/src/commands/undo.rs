@@ -111,7 +111,9 @@ pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
         }
         return Ok(());
     }
-    let (id, file, choice) = (run.unwrap_or_default(), file.unwrap_or_default(), String::new());
+    let id = run.unwrap_or_default();
+    let file = file.unwrap_or_default();
+    let choice = String::new();
     let request = UndoOperationRequest {
         tenant,
         table,
@@ -185,7 +187,8 @@ pub(crate) async fn resolve(ctx: &Context, args: ResolveArgs) -> Result<(), Erro
     if slice.is_some() || !key.is_empty() {
         return Err(invalid("--slice and --key belong to the choices replace and merge"));
     }
-    let (id, file) = (delivery.unwrap_or_default(), file.unwrap_or_default());
+    let id = delivery.unwrap_or_default();
+    let file = file.unwrap_or_default();
     let request = UndoOperationRequest {
         tenant,
         table,
@@ -212,7 +215,8 @@ async fn apply(
     if request.dry_run && !dry_run {
         confirm(&describe(&request, &done), "Continue?")?;
         // Another load may have become the last one.
-        (request.id, request.dry_run) = (done.operation.unwrap_or_default().id, false);
+        request.id = done.operation.unwrap_or_default().id;
+        request.dry_run = false;
         done = call(ctx, &mut admin, &request).await?;
     }
     let value = json!({

@@ -164,7 +164,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 );
             }
             if !r.is_empty() {
-                let (tenant, email) = (tenant.clone(), email.clone());
+                let tenant = tenant.clone();
+                let email = email.clone();
                 let request =
                     CreateUserRequest { tenant, email, roles: roles(&r), ..Default::default() };
                 let user = admin.create_user(request).await.map_err(|s| explain(&s))?.into_inner();

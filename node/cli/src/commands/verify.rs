@@ -52,7 +52,9 @@ fn print_check(
     v: &VerifyTableResponse,
     merged: u64,
 ) -> Result<(), Error> {
-    let (files, rows, keys) = (v.files_checked, v.rows_checked, v.keys_checked);
+    let files = v.files_checked;
+    let rows = v.rows_checked;
+    let keys = v.keys_checked;
     let shown = json!({
         "table": table, "files": files, "rows": rows, "keys": keys, "faults": v.faults,
         "duplicate_rows": v.duplicate_rows, "merged_rows": merged,
@@ -60,7 +62,8 @@ fn print_check(
     ctx.out
         .summary(&format!("{table}: {files} files, {rows} rows, {keys} keys checked"), &shown)?;
     if !v.faults.is_empty() {
-        let (count, faults) = (v.faults.len(), v.faults.join("\n  "));
+        let count = v.faults.len();
+        let faults = v.faults.join("\n  ");
         let message = format!("{table} has {count} inconsistencies:\n  {faults}");
         return Err(Error::new(ErrorCode::DataLoss, message));
     }

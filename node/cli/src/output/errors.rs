@@ -38,7 +38,8 @@ impl ErrorFormat {
         let line = match self {
             Self::Text => format!("error: {}", printable(&error.message)),
             Self::Json => {
-                let (code, cause) = (error.code.name(), error.reason.as_ref().map(|r| &r.name));
+                let code = error.code.name();
+                let cause = error.reason.as_ref().map(|r| &r.name);
                 let message = printable(&error.message);
                 json!({"error": {"code": code, "cause": cause, "message": message}}).to_string()
             }

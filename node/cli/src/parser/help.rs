@@ -68,8 +68,8 @@ const SYNONYMS: [(&str, &[&str]); 5] = [
 
 fn command() -> clap::Command {
     let command = Cli::command();
-    let (header, literal) =
-        (*command.get_styles().get_header(), *command.get_styles().get_literal());
+    let header = *command.get_styles().get_header();
+    let literal = *command.get_styles().get_literal();
     let mut text =
         format!("{{about}}\n\n{{usage-heading}} {{usage}}\n\n{header}Commands:{header:#}\n");
     for (heading, names) in GROUPS {

@@ -19,8 +19,8 @@ const LAYERS: [(&str, pb::Layer); 4] = [
 /// Returns the tenant's latest version, and that of each `table` if any is later than `since`.
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let since: u64 = cx.param("since").parse().map_err(|_| Error::invalid("invalid version"))?;
-    let (latest, mut versions) =
-        (latest_version(&cx, pb::Layer::Unspecified).await?, BTreeMap::new());
+    let latest = latest_version(&cx, pb::Layer::Unspecified).await?;
+    let mut versions = BTreeMap::new();
     for (prefix, layer) in LAYERS {
         let mut names = cx.params().all("table");
         names.retain(|name| name.starts_with(prefix));
@@ -40,7 +40,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
 }
 
 async fn latest_version(cx: &Context, layer: pb::Layer) -> Result<u64> {
-    let (tenant, layer) = (cx.tenant(), layer.into());
+    let tenant = cx.tenant();
+    let layer = layer.into();
     let request = pb::ListTablesRequest { tenant, layer, page_size: 1, ..Default::default() };
     Ok(cx.admin().list_tables(request).await?.into_inner().latest_version)
 }

@@ -109,7 +109,8 @@ impl Subject {
     }
 
     fn bar(&self, label: String, amount: &str, href: String) -> Bar {
-        let (to, value) = (amount.parse::<f64>().unwrap_or_default(), self.change(amount));
+        let to = amount.parse::<f64>().unwrap_or_default();
+        let value = self.change(amount);
         let class = if to < 0.0 { "loss" } else { "gain" }.to_owned();
         let title = format!("{label}: {value}");
         let short = in_unit(Some(&self.look), to, &compact(to));
@@ -203,7 +204,8 @@ fn fields(subject: &Subject, offered: &[Offered], [from, to]: [Period; 2]) -> Ve
             options: all.into_iter().map(|p| (p.name(), p.label(), p == chosen)).collect(),
         }
     };
-    let (mut groups, chosen) = (subject.ask.dimensions(), subject.ask.question.by.first());
+    let mut groups = subject.ask.dimensions();
+    let chosen = subject.ask.question.by.first();
     groups.retain(|name| subject.ask.outline.is_group(name));
     let option =
         |name: &str| (name.to_owned(), subject.dimension(name), chosen.is_some_and(|c| c == name));
@@ -212,12 +214,11 @@ fn fields(subject: &Subject, offered: &[Offered], [from, to]: [Period; 2]) -> Ve
 }
 
 async fn fill(cx: &Context, mut subject: Subject, body: &mut Comparison) -> Result<()> {
-    let (calendar, asked) = (
-        &subject.ask.outline.calendar,
-        subject.ask.question.comparison.clone().unwrap_or_default(),
-    );
+    let calendar = &subject.ask.outline.calendar;
+    let asked = subject.ask.question.comparison.clone().unwrap_or_default();
     let parse = |text: &str| (!text.is_empty()).then(|| Period::parse(text, calendar)).transpose();
-    let (from, to) = (parse(&asked.from)?, parse(&asked.to)?);
+    let from = parse(&asked.from)?;
+    let to = parse(&asked.to)?;
     let all =
         periods(cx, &subject.ask, to.map_or(cx.param("grain"), |to| to.grain.name()), body).await?;
     let changes = all.windows(2).take(CHARTED).filter_map(|pair| {
@@ -258,7 +259,8 @@ fn answer(
     can_trace: bool,
     stories: Option<&Stories>,
 ) -> Answer {
-    let (mut bars, mut rows) = (Vec::new(), Vec::new());
+    let mut bars = Vec::new();
+    let mut rows = Vec::new();
     let plain = |text: String| Cell { text, href: String::new() };
     let mut add = |name: Cell, [before, after]: [Cell; 2], amount: &str, story: String| {
         bars.push(subject.bar(name.text.clone(), amount, name.href.clone()));
@@ -288,7 +290,8 @@ fn answer(
         };
         let mut story = String::new();
         if let (Some(stories), [Some(customer)]) = (stories, keys.as_slice()) {
-            (name.href, story) = (stories.href(customer, &name.href), stories.sentence(customer));
+            name.href = stories.href(customer, &name.href);
+            story = stories.sentence(customer);
         }
         add(name, cells, &group.contribution, story);
     }

@@ -35,7 +35,8 @@ struct Remaining {
 
 impl Remaining {
     async fn select(self, mut batches: Batches) -> Result<Batches> {
-        let (mut kept, mut count) = (Vec::new(), 0);
+        let mut kept = Vec::new();
+        let mut count = 0;
         while let Some(batch) = batches.try_next().await?.filter(|_| count <= MAX_ROWS) {
             let matching = Vec::from_iter(
                 batch.schema_ref().fields().iter().map(|f| self.values.get(f.name())),
@@ -133,8 +134,8 @@ pub(super) async fn download(cx: Context, form: Form) -> Result<Response> {
             .map_err(|e| Error::invalid(format!("invalid filter: {e}")))?;
         batches = remaining.select(batches).await?;
     }
-    let (subject, format) =
-        (Subject { ask, filter: form.get("filter").to_owned(), passport }, form.get("format"));
+    let subject = Subject { ask, filter: form.get("filter").to_owned(), passport };
+    let format = form.get("format");
     let is_spreadsheet = format != "exact";
     // In a spreadsheet, the unmapped fields come last.
     let mut order = Vec::from_iter(0..schema.fields().len());

@@ -47,7 +47,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     if !cx.param("metric").is_empty() {
         return Box::pin(explore::show(&cx)).await;
     }
-    let (mut found, wanted) = (catalog::metrics(&cx).await?, cx.param("model"));
+    let mut found = catalog::metrics(&cx).await?;
+    let wanted = cx.param("model");
     if wanted.is_empty() {
         found.metrics.retain(|metric| !metric.hidden);
     } else if found.models.iter().any(|model| model.name == wanted) {

@@ -156,8 +156,8 @@ pub(super) async fn set_watch(cx: &Context, form: &Params, page: &str) -> Result
         weekly: !form.get("weekly").is_empty(),
         current_period: form.get("period") == "current",
     });
-    let (id, notice) =
-        (cx.path("id"), if watch.is_some() { "Saved the watch." } else { "Stopped watching." });
+    let id = cx.path("id");
+    let notice = if watch.is_some() { "Saved the watch." } else { "Stopped watching." };
     cx.admin()
         .set_watch(pb::SetWatchRequest {
             tenant: cx.tenant(),

@@ -80,7 +80,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
             .iter()
             .find(|mode| mode.is_selected)
             .map_or("both", |mode| mode.value.as_str());
-        let (name, query) = (quote::literal(name), quote::literal(&body.query));
+        let name = quote::literal(name);
+        let query = quote::literal(&body.query);
         let mut call = format!("search({name}, {query}, {HITS}, mode => '{mode}'");
         if passages != "1" {
             call.push_str(&format!(", passages => {passages}"));
@@ -91,7 +92,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         let (result, error) = in_place(select(&cx, &shown, HITS).await)?;
         body.hits =
             result.map(|result| result.rows.iter().map(|row| hit(&body, &result, row)).collect());
-        (body.sql, body.error) = (format!("SELECT *\nFROM {call})\nORDER BY rank"), error);
+        body.sql = format!("SELECT *\nFROM {call})\nORDER BY rank");
+        body.error = error;
     }
     cx.render(page("search", "Search"), &body)
 }
@@ -120,7 +122,8 @@ fn hit(body: &Search, result: &ResultSet, row: &Row) -> Hit {
     let source = || silver_link(result, row, &body.table, "");
     let href = deal.map(opportunity::address).or_else(source);
     let query = id.map(|(column, value)| {
-        let (column, value) = (quote::identifier(column), quote::literal(value));
+        let column = quote::identifier(column);
+        let value = quote::literal(value);
         let sql = format!("SELECT * FROM {} WHERE {column} = {value}", relation(&body.table));
         url("/sql", &[("q", sql.as_str())])
     });

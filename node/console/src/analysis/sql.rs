@@ -88,7 +88,8 @@ fn render(
 }
 
 async fn execute(cx: &Context, params: &Params, is_saved: bool) -> Result<Output> {
-    let (script, started) = (Script::parse(&text(params))?, Instant::now());
+    let script = Script::parse(&text(params))?;
+    let started = Instant::now();
     let guarded = is_saved.then(|| script.read_only()).transpose()?;
     let query = guarded.as_ref().unwrap_or(&script).start(cx).await?;
     // A chart ranks all rows that fit in memory, not only those in the table.

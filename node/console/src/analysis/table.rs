@@ -142,7 +142,8 @@ async fn describe(cx: &Context, name: &str) -> Result<Table> {
     let mut body = Table { href: link(&name).href, name, ..Table::default() };
     body.rows = fmt::count(found.table.as_ref().map_or(0_u64, |table| table.rows));
     if let Some(mart) = &mart {
-        (body.state, body.rows) = (mart_state(mart), fmt::count(mart.rows));
+        body.state = mart_state(mart);
+        body.rows = fmt::count(mart.rows);
         body.failure = (!mart.error.is_empty()).then(|| cx.show(&mart.error, &mart.advice));
         body.notices = vec![mart.waiting.clone()];
         body.can_rebuild = cx.can(Action::RunConnectors);
@@ -185,7 +186,8 @@ fn preview_sql(body: &Table) -> String {
 }
 
 fn preview(body: &Table, sql: &str, result: ResultSet) -> Preview {
-    let (name, hidden) = (body.name.as_str(), if is_keyed(body) { 2 } else { 0 });
+    let name = body.name.as_str();
+    let hidden = if is_keyed(body) { 2 } else { 0 };
     let mut grid = Grid::new(&result, hidden, Some(sql), &|row, column| match &body.mart {
         Some(mart) if mart.grain.is_empty() => None,
         Some(mart) => {

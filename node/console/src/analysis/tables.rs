@@ -56,7 +56,8 @@ struct Tables {
 }
 
 pub(super) async fn list(cx: Context) -> Result<Response> {
-    let (layer, filter) = (cx.param("layer"), cx.param("q").trim().to_lowercase());
+    let layer = cx.param("layer");
+    let filter = cx.param("q").trim().to_lowercase();
     let mut items = if layer == "views" { views(&cx).await? } else { stored(&cx).await? };
     items.retain(|item| {
         (layer.is_empty() || item.layer == layer) && item.name.to_lowercase().contains(&filter)
@@ -160,7 +161,8 @@ async fn add_passports(cx: &Context, items: &mut [Item]) -> Result<()> {
     let passport = Query::plan(cx.flight()?, &reads.join(" UNION ALL ")).await?.passport;
     for entry in passport.tables {
         if let Some(item) = items.iter_mut().find(|item| item.name == entry.name()) {
-            (item.freshness, item.quality) = (entry.freshness(), entry.quality());
+            item.freshness = entry.freshness();
+            item.quality = entry.quality();
             if entry.dead_letters() > 0 {
                 item.dead_letters = fmt::count(entry.dead_letters());
             }

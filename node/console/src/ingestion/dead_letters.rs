@@ -85,7 +85,8 @@ struct List<'a> {
 }
 
 pub(super) async fn list(cx: Context) -> Result<Response> {
-    let (cause, open_only) = (cause(&cx), cx.param("all").is_empty());
+    let cause = cause(&cx);
+    let open_only = cx.param("all").is_empty();
     let title = cause
         .as_ref()
         .map_or_else(|| "Rejected records".to_owned(), |c| describe(&c.reason, &c.rule));
@@ -149,7 +150,8 @@ fn mark(payload: &[u8], culprit: Option<&str>) -> Vec<Piece> {
         }
     };
     for chunk in payload.utf8_chunks() {
-        let (text, mut from) = (chunk.valid(), 0);
+        let text = chunk.valid();
+        let mut from = 0;
         for (at, found) in culprit.into_iter().flat_map(|culprit| text.match_indices(culprit)) {
             let end = at + found.len();
             if !text[..at].ends_with(char::is_alphanumeric)

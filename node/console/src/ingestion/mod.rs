@@ -2,8 +2,8 @@
 
 mod budget;
 mod connectors;
-mod credentials;
 mod correction;
+mod credentials;
 mod dead_letters;
 mod deleted_tables;
 mod entries;
@@ -69,7 +69,10 @@ pub(crate) fn routes() -> Router {
         .route("/settings/search", post(settings::set_model))
         .route("/settings/models", post(model_upload::receive))
         .route("/drift", get(packs::drift))
-        .route("/tables/{name}/alter", get(table_alteration::preview).post(table_alteration::confirm))
+        .route(
+            "/tables/{name}/alter",
+            get(table_alteration::preview).post(table_alteration::confirm),
+        )
         .route("/deleted-tables", get(deleted_tables::list).post(deleted_tables::undelete))
         .route("/tables/{name}/changes", get(table_changes::show).post(table_changes::act))
         .route("/load", get(load::choose).post(load::receive))

@@ -31,7 +31,9 @@ pub(super) async fn receive(cx: Context, headers: HeaderMap, body: Body) -> Resu
 
 /// Returns the model's name, which is that of its folder.
 async fn store(cx: &Context, form: &mut Multipart) -> Result<String> {
-    let (mut model, mut config, mut missing) = (None::<String>, Vec::new(), Vec::from(REQUIRED));
+    let mut model = None::<String>;
+    let mut config = Vec::new();
+    let mut missing = Vec::from(REQUIRED);
     while let Some(path) = form.next_file().await? {
         let (folder, file) = path.split_once('/').unwrap_or_default();
         if folder.is_empty() || model.get_or_insert_with(|| folder.to_owned()) != folder {

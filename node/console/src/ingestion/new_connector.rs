@@ -109,8 +109,8 @@ async fn finish(cx: &Context) -> Result<Response> {
     let request = pb::ListMartsRequest { tenant: cx.tenant(), ..Default::default() };
     let marts =
         lakewright_api::whole_list!(cx.admin(), list_marts, marts, request)?.into_inner().marts;
-    let (mut to, mut problems) =
-        (if cx.can(Action::RunQueries) { "/tables" } else { "/" }, Vec::new());
+    let mut to = if cx.can(Action::RunQueries) { "/tables" } else { "/" };
+    let mut problems = Vec::new();
     for mart in marts.into_iter().filter(|mart| HOME_MARTS.contains(&mart.name.as_str())) {
         to = "/";
         if mart.stale || mart.built_at.is_none() {
@@ -159,7 +159,8 @@ async fn respond(cx: &Context, kind: &str, form: &Params, action: &str) -> Resul
 
 /// Returns the response, or `None` to show the form again.
 async fn act(cx: &Context, guide: &mut Guide<'_>, action: &str) -> Result<Option<Response>> {
-    let (form, settings) = (guide.form, Some(settings(&guide.source, guide.form)));
+    let form = guide.form;
+    let settings = Some(settings(&guide.source, guide.form));
     guide.aws = describe(cx, settings.clone()).await?;
     match action {
         "policy" => return Ok(None),

@@ -75,7 +75,8 @@ async fn render(cx: &Context, diff: Option<pb::DiffPackReport>) -> Result<Respon
     };
     let pb::GetPackResponse { pack, files } = cx.admin().get_pack(request).await?.into_inner();
     let pack = pack.unwrap_or_default();
-    let (mut plan, mut plan_error) = (None::<pb::PlanPackResponse>, String::new());
+    let mut plan = None::<pb::PlanPackResponse>;
+    let mut plan_error = String::new();
     if cx.can(Action::ManagePacks) && !is_pinned(cx, &pack) {
         let request =
             pb::PlanPackRequest { tenant: cx.tenant(), pack: pack.hash.clone(), files: Vec::new() };
@@ -91,7 +92,8 @@ async fn render(cx: &Context, diff: Option<pb::DiffPackReport>) -> Result<Respon
     let named = |path: &str| files.iter().find(|file| file.path == path);
     let file =
         named(cx.param("file")).or_else(|| named("entities.yaml")).cloned().unwrap_or_default();
-    let (path, content) = (file.path, String::from_utf8_lossy(&file.content).into_owned());
+    let path = file.path;
+    let content = String::from_utf8_lossy(&file.content).into_owned();
     let page = view::page("packs", &pack.name).parent("Packs", "/packs");
     cx.render(page, &Show { cx, pack, files, path, content, plan, plan_error, is_refused, diff })
 }

@@ -95,7 +95,8 @@ impl Show<'_> {
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let request = pb::GetRunRequest { tenant: cx.tenant(), id: cx.path("id").to_owned() };
     let run = cx.admin().get_run(request).await?.into_inner();
-    let (mut alerts, mut has_more_alerts) = (Vec::new(), false);
+    let mut alerts = Vec::new();
+    let mut has_more_alerts = false;
     if run.ended_at.is_some() && cx.can(Action::ReadAlerts) {
         let request = pb::ListAlertsRequest {
             tenant: cx.tenant(),
@@ -104,12 +105,12 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
             ..Default::default()
         };
         let listed = cx.admin().list_alerts(request).await?.into_inner();
-        (alerts, has_more_alerts) = (listed.alerts, !listed.next_page_token.is_empty());
+        alerts = listed.alerts;
+        has_more_alerts = !listed.next_page_token.is_empty();
         // The page shows the run's error, and whether its files are still held.
         alerts.retain(|alert| !matches!(alert.kind.as_str(), "run_failed" | "delivery_held"));
     }
-    let page =
-        view::page("runs", &format!("Run of {}", run.connector)).parent("Runs", "/runs");
+    let page = view::page("runs", &format!("Run of {}", run.connector)).parent("Runs", "/runs");
     let can_cancel = run.status() == pb::RunStatus::Running && cx.can(Action::RunConnectors);
     cx.render(
         page,

@@ -76,8 +76,8 @@ fn configuring(cx: &Context, pack: &str) -> pb::ConfigurePackRequest {
 /// Returns the pinned packs that have settings.
 async fn packs(cx: &Context) -> Result<Vec<Pack>> {
     let request = pb::ListPacksRequest { tenant: cx.tenant(), ..Default::default() };
-    let (stored, mut packs): (Vec<pb::Pack>, _) =
-        (all_pages!(cx, list_packs, packs, request), Vec::new());
+    let stored: Vec<pb::Pack> = all_pages!(cx, list_packs, packs, request);
+    let mut packs = Vec::new();
     for pack in stored.into_iter().filter(|pack| pack.pinned_by.contains(&cx.tenant())) {
         let found = optional(cx.admin().configure_pack(configuring(cx, &pack.name)).await)?;
         let Some(found) = found.filter(|found| !found.settings.is_empty()) else { continue };
@@ -87,7 +87,8 @@ async fn packs(cx: &Context) -> Result<Vec<Pack>> {
         let entities =
             files.into_iter().find(|file| file.path == "entities.yaml").unwrap_or_default();
         let entities = String::from_utf8_lossy(&entities.content);
-        let (mut settings, mut model) = (Vec::new(), None);
+        let mut settings = Vec::new();
+        let mut model = None;
         for pb::PackSetting { name, value, default_value: default, accepts } in found.settings {
             if name == EMBEDDING_MODEL {
                 model = Some(value);
@@ -108,7 +109,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     let months = (1..=12_u8).filter_map(|number| Month::try_from(number).ok());
     let months = months
         .map(|month| (month.name(), month.number_from_month() == calendar.fiscal_year_starts));
-    let (months, packs) = (months.collect(), packs(&cx).await?);
+    let months = months.collect();
+    let packs = packs(&cx).await?;
     let searched = Vec::from_iter(
         packs.iter().filter_map(|pack| Some((pack.name.clone(), pack.model.clone()?))),
     );
@@ -169,14 +171,16 @@ pub(super) async fn set_model(cx: Context, form: Form) -> Result<Response> {
         if pack.model.is_none_or(|old| old == model) {
             continue;
         }
-        let (name, value) = (EMBEDDING_MODEL.to_owned(), model.to_owned());
+        let name = EMBEDDING_MODEL.to_owned();
+        let value = model.to_owned();
         let settings = vec![pb::PackSetting { name, value, ..Default::default() }];
         let etag = form.get(&format!("etag.{}", pack.name)).to_owned();
         let request = pb::ConfigurePackRequest { settings, etag, ..configuring(&cx, &pack.name) };
         if let Err(status) = cx.admin().configure_pack(request).await {
             let mut error = Error::from(status);
             if !changed.is_empty() {
-                let (done, name) = (changed.join(", "), pack.name);
+                let done = changed.join(", ");
+                let name = pack.name;
                 error.message = format!("changed {done}, but not {name}: {}", error.message);
             }
             return Err(error);

@@ -109,7 +109,8 @@ impl SavedState {
             let state = State::decode(bytes).map_err(|e| {
                 Error::new(ErrorCode::DataLoss, format!("the upload cannot be read: {e}"))
             })?;
-            let (store, next) = (store.clone(), version + 1);
+            let store = store.clone();
+            let next = version + 1;
             return Ok(state.current().map(|state| Self { store, folder, state, next }));
         }
         Ok(None)
@@ -117,10 +118,12 @@ impl SavedState {
 
     /// Stores the state. Returns false if the upload was changed or deleted in the meantime.
     pub async fn save(&mut self) -> Result<bool, Error> {
-        (self.state.saved_at, self.state.nonce) = (cluster_us(), rand::random());
+        self.state.saved_at = cluster_us();
+        self.state.nonce = rand::random();
         let State { files, options, report, error, searchable, .. } = &mut self.state;
         *searchable = format!("{files:?} {options:?} {report:?} {error:?}");
-        let (store, bytes) = (&self.store, Bytes::from(self.state.encode_to_vec()));
+        let store = &self.store;
+        let bytes = Bytes::from(self.state.encode_to_vec());
         let key = |version| Part::State(version).key(&self.folder);
         let own = key(self.next);
         if !store.put_if_absent(&own, bytes.clone()).await?

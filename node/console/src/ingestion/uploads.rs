@@ -117,13 +117,15 @@ impl Upload {
 
     /// The reservation precedes the count, so that simultaneous uploads cannot exceed a budget.
     async fn reserve(&mut self, cx: &Context, bytes: u64) -> Result<()> {
-        let (lake, node) = (&cx.session.backend.lake, &cx.session.backend.node);
+        let lake = &cx.session.backend.lake;
+        let node = &cx.session.backend.node;
         let reservation = Part::Reservation { node: node.clone(), bytes };
         lake.put(&reservation.key(&self.saved.folder), Bytes::new()).await?;
         self.saved.save().await?;
         let prefix = own_prefix(cx)?;
         let tenant = prefix.trim_end_matches(|c| c != '/');
-        let (mut of_node, mut of_tenant) = (0, 0);
+        let mut of_node = 0;
+        let mut of_tenant = 0;
         for upload in waiting::list_all(lake).await? {
             if upload.is_expired(now_us()) {
                 continue;
@@ -170,7 +172,8 @@ impl Upload {
             return Ok(false);
         }
         state.set_step(step);
-        (state.report, state.error) = (Report::default(), String::new());
+        state.report = Report::default();
+        state.error = String::new();
         Ok(self.saved.save().await?)
     }
 
@@ -191,7 +194,8 @@ impl Upload {
         step: Step,
         options: LoadOptions,
     ) -> JoinHandle<Result<Option<JoinHandle<()>>>> {
-        let (admin, tenant) = (cx.admin(), cx.session.tenant.id.clone());
+        let admin = cx.admin();
+        let tenant = cx.session.tenant.id.clone();
         tokio::spawn(async move {
             self.saved.state.options = options;
             if !self.advance(step).await? {
@@ -249,7 +253,8 @@ async fn store_files(cx: &Context, folder: &str, form: &mut Multipart) -> Result
         if names.len() == MAX_FILES {
             return Err(Error::invalid(format!("choose at most {MAX_FILES} files at a time")));
         }
-        let (lake, key) = (cx.session.backend.lake.inner(), Part::File(names.len()).key(folder));
+        let lake = cx.session.backend.lake.inner();
+        let key = Part::File(names.len()).key(folder);
         let mut file = BufWriter::with_capacity(Arc::clone(lake), key.into(), PART_BYTES)
             .with_max_concurrency(PARTS);
         if let Err(e) = form.copy(&mut file).await {

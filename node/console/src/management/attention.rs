@@ -155,7 +155,8 @@ fn distinct<'a>(messages: impl Iterator<Item = &'a String>) -> (String, Vec<Stri
 /// Reports a connector's failed runs, or its waiting runs, as one problem.
 fn of_runs(runs: &[pb::IngestionRun]) -> Option<Problem> {
     let first = runs.first()?;
-    let (name, has_failed) = (&first.connector, first.status() == pb::RunStatus::Failed);
+    let name = &first.connector;
+    let has_failed = first.status() == pb::RunStatus::Failed;
     let (tone, one, many, since) = match has_failed {
         true => {
             let ends = runs.iter().filter_map(|run| run.ended_at);

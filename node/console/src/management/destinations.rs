@@ -70,7 +70,8 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
 }
 
 pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
-    let (mut admin, tenant) = (cx.admin(), cx.tenant());
+    let mut admin = cx.admin();
+    let tenant = cx.tenant();
     let name = form.get("name").trim().trim_start_matches('#').to_lowercase().replace(' ', "-");
     let mut secret = String::new();
     match form.get("do") {

@@ -65,7 +65,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
 
 /// Returns the best matches, and whether there are others.
 async fn names(cx: &Context, text: &str, failures: &mut Vec<String>) -> Result<(Vec<Hit>, bool)> {
-    let (wanted, mut kinds) = (text.to_lowercase(), vec![commands(cx)]);
+    let wanted = text.to_lowercase();
+    let mut kinds = vec![commands(cx)];
     if cx.can(Action::RunQueries) {
         kinds.push(reports(cx).await?);
         if text.chars().count() >= MIN_LOOKUP_CHARS {
@@ -95,7 +96,8 @@ async fn names(cx: &Context, text: &str, failures: &mut Vec<String>) -> Result<(
             && hit.alias.to_lowercase() != wanted
             && name.split_once('.').is_none_or(|(_, plain)| plain != wanted)
     };
-    let (mut hits, mut has_more) = (Vec::new(), false);
+    let mut hits = Vec::new();
+    let mut has_more = false;
     for mut kind in kinds {
         kind.retain(|hit| format!("{} {}", hit.name, hit.alias).to_lowercase().contains(&wanted));
         kind.sort_by_cached_key(is_partial);

@@ -52,7 +52,8 @@ async fn read(cx: &Context) -> Result<pb::UserAccess> {
 
 fn row(cx: &Context, table: &pb::TableAccess, all_rules: &[pb::TableRules]) -> Row {
     let rules = all_rules.iter().find(|rules| rules.table == table.table);
-    let (selects, mut notes) = (holds(table, "SELECT"), table.policies.clone());
+    let selects = holds(table, "SELECT");
+    let mut notes = table.policies.clone();
     notes.extend((selects != table.readable).then(|| table.reason.clone()));
     let mut masked: Vec<&str> =
         table.masked.keys().map(String::as_str).filter(|name| !name.starts_with('_')).collect();
@@ -97,7 +98,8 @@ async fn render(cx: Context, effects: Vec<String>) -> Result<Response> {
     let page = Page::new("users", "Data access")
         .parent("Users", "/users")
         .parent(user.email.clone(), cx.in_tenant(&format!("/users/{}", user.id)));
-    let (groups, privileges) = (found.groups, found.privileges);
+    let groups = found.groups;
+    let privileges = found.privileges;
     cx.render(
         page,
         &Grants {
@@ -115,11 +117,13 @@ async fn render(cx: Context, effects: Vec<String>) -> Result<Response> {
 pub(super) async fn update(cx: Context, form: Form) -> Result<Response> {
     let found = read(&cx).await?;
     let user = found.user.unwrap_or_default();
-    let (to, mut statements) = (quote::identifier(&user.email), Vec::new());
+    let to = quote::identifier(&user.email);
+    let mut statements = Vec::new();
     for table in &found.tables {
         let (schema, name) = split(table);
         let is_all = form.get("all") == schema;
-        let (schema, name) = (quote::identifier(schema), quote::identifier(name));
+        let schema = quote::identifier(schema);
+        let name = quote::identifier(name);
         let masked = form.all(&format!("mask.{}", table.table));
         statements.extend(masked.iter().map(|column| rule_draft::mask(&table.table, column, true)));
         for privilege in ["SELECT", "UNMASK", "BYPASSRLS"] {

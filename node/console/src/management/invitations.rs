@@ -47,7 +47,8 @@ pub(super) async fn form(cx: Context) -> Result<Response> {
 }
 
 pub(super) async fn new_user(cx: Context, headers: HeaderMap, form: Form) -> Result<Response> {
-    let (tenant, email) = (cx.tenant(), form.get("email").trim().to_owned());
+    let tenant = cx.tenant();
+    let email = form.get("email").trim().to_owned();
     let request =
         pb::CreateUserRequest { tenant, email, roles: chosen(&form)?, ..Default::default() };
     presets::apply(&cx, form.get("preset"), None, &[]).await?;
@@ -69,7 +70,8 @@ async fn invite(
     next: &str,
     effects: Vec<String>,
 ) -> Result<Response> {
-    let (tenant, login) = (cx.tenant(), format!("{}/login", header(headers, "origin")));
+    let tenant = cx.tenant();
+    let login = format!("{}/login", header(headers, "origin"));
     let request = pb::GetIdentityProviderRequest { tenant: tenant.clone() };
     let (link, token) = if optional(cx.admin().get_identity_provider(request).await)?.is_some() {
         (url(&login, &[("method", "sso"), ("tenant", tenant.as_str()), ("next", next)]), None)

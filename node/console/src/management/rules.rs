@@ -49,7 +49,8 @@ fn rows_read(reader: &pb::TableReader) -> String {
         let policies = reader.policies.iter().filter(|policy| policy.restrictive == restrictive);
         Vec::from_iter(policies.map(|policy| policy.condition.as_str()))
     };
-    let (permitting, restricting) = (conditions(false), conditions(true));
+    let permitting = conditions(false);
+    let restricting = conditions(true);
     if !reader.refusal.is_empty() {
         format!("None: {}", reader.refusal)
     } else if !reader.filtered {
@@ -59,7 +60,8 @@ fn rows_read(reader: &pb::TableReader) -> String {
     } else if restricting.is_empty() {
         format!("Rows where {}", permitting.join(", or "))
     } else {
-        let (any, all) = (permitting.join(", or "), restricting.join(", and "));
+        let any = permitting.join(", or ");
+        let all = restricting.join(", and ");
         format!("Rows where {any}; of these, only those where {all}")
     }
 }

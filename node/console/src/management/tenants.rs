@@ -58,7 +58,8 @@ pub(super) async fn create(cx: Context, form: Form) -> Result<Response> {
 }
 
 pub(super) async fn set_status(cx: Context, form: Form) -> Result<Response> {
-    let (tenant, suspended) = (cx.path("slug").to_owned(), form.get("status") == "suspended");
+    let tenant = cx.path("slug").to_owned();
+    let suspended = form.get("status") == "suspended";
     let notice = format!("{} tenant {tenant}.", if suspended { "Suspended" } else { "Resumed" });
     let request = pb::SuspendTenantRequest { tenant, suspended, ..Default::default() };
     cx.admin().suspend_tenant(request).await?;

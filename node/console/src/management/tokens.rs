@@ -120,7 +120,8 @@ struct Secret {
 }
 
 pub(super) async fn create(cx: Context, form: Form) -> Result<Response> {
-    let (user, confirmation) = (form.get("user").trim(), form.get("confirmation"));
+    let user = form.get("user").trim();
+    let confirmation = form.get("confirmation");
     let is_own = cx.is_own_tenant() && (user.is_empty() || user.eq_ignore_ascii_case(cx.email()));
     let mut request = pb::CreateTokenRequest {
         tenant: cx.tenant(),
@@ -167,7 +168,8 @@ async fn confirmed(cx: &Context, secret: &str) -> Result<Admin> {
 }
 
 pub(super) async fn revoke(cx: Context, form: Form) -> Result<Response> {
-    let (tenant, id) = (cx.tenant(), cx.path("id").to_owned());
+    let tenant = cx.tenant();
+    let id = cx.path("id").to_owned();
     let cascade = !form.get("cascade").is_empty();
     let request = pb::RevokeTokenRequest { tenant, id, cascade, ..Default::default() };
     let token = cx.admin().revoke_token(request).await?.into_inner();
@@ -175,7 +177,8 @@ pub(super) async fn revoke(cx: Context, form: Form) -> Result<Response> {
 }
 
 pub(super) async fn set_limit(cx: Context, form: Form) -> Result<Response> {
-    let (tenant, seconds) = (cx.tenant(), seconds_in(form.get("limit").trim())?);
+    let tenant = cx.tenant();
+    let seconds = seconds_in(form.get("limit").trim())?;
     let etag = form.get("etag").to_owned();
     let request = pb::SetTokenLimitRequest { tenant, seconds, etag, ..Default::default() };
     let shortened = cx.admin().set_token_limit(request).await?.into_inner().exceeding.len() as u64;
@@ -213,7 +216,8 @@ pub(super) async fn ask_approval(cx: Context) -> Result<Response> {
 }
 
 pub(super) async fn approve(cx: Context, form: Form) -> Result<Response> {
-    let (code, ttl_seconds) = (form.get("code").to_owned(), requested_ttl(form.get("ttl"))?);
+    let code = form.get("code").to_owned();
+    let ttl_seconds = requested_ttl(form.get("ttl"))?;
     cx.admin()
         .approve_sign_in(pb::ApproveSignInRequest { code, ttl_seconds, ..Default::default() })
         .await?;

@@ -63,7 +63,8 @@ struct Users<'a> {
 }
 
 pub(super) async fn list(cx: Context) -> Result<Response> {
-    let (tenant, page_token) = (cx.tenant(), cx.page_token());
+    let tenant = cx.tenant();
+    let page_token = cx.page_token();
     let request = pb::ListUsersRequest { tenant, page_size: PAGE_SIZE, page_token };
     let page = cx.admin().list_users(request).await?.into_inner();
     let body = Users {

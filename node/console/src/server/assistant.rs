@@ -27,8 +27,8 @@ pub(super) async fn serve(State(backend): State<Arc<Backend>>, request: Request)
         Ok(_) => {}
     }
     let is_secure = backend.tls || header(request.headers(), "x-forwarded-proto") == "https";
-    let (scheme, host) =
-        (if is_secure { "https" } else { "http" }, header(request.headers(), "host"));
+    let scheme = if is_secure { "https" } else { "http" };
+    let host = header(request.headers(), "host");
     let to = Connections {
         admin,
         flight: (backend.flight)().with_token(token.trim()),

@@ -33,7 +33,8 @@ pub(super) async fn protect(
     request: Request,
     next: Next,
 ) -> Response {
-    let (checked, compress) = (check(&backend, &request), accepts_gzip(request.headers()));
+    let checked = check(&backend, &request);
+    let compress = accepts_gzip(request.headers());
     let has_body = !request.method().is_safe();
     // A proxy sends the requests of many clients over one connection.
     let mut browser = BROWSER.get();

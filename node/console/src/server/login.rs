@@ -46,7 +46,8 @@ impl<'a> Login<'a> {
             method @ ("password" | "change" | "sso") => method,
             _ => "token",
         };
-        let (next, tenant) = (local_path(params.get("next")), params.get("tenant").trim());
+        let next = local_path(params.get("next"));
+        let tenant = params.get("tenant").trim();
         Self { method, next, tenant, cookies, params, message: String::new(), retry: false }
     }
 
@@ -116,7 +117,8 @@ impl<'a> Login<'a> {
                 return self.fail(Error::new(status.code(), message));
             }
         };
-        let (cookies, seconds) = (self.cookies, SESSION_LIFETIME.as_secs());
+        let cookies = self.cookies;
+        let seconds = SESSION_LIFETIME.as_secs();
         cookies.remove(&mut response, PREVIEW);
         cookies.set(&mut response, SESSION, &session.secret, seconds);
         if self.method == "change" {
@@ -152,7 +154,8 @@ pub(super) async fn show(
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response> {
-    let (query, cookies) = (Params::of_query(&uri), Cookies::new(&headers, backend.tls));
+    let query = Params::of_query(&uri);
+    let cookies = Cookies::new(&headers, backend.tls);
     let mut page = Login::new(&cookies, &query);
     // Another site must not sign the user in to an account of its choice.
     let is_foreign = header(&headers, "sec-fetch-site").ends_with("-site");

@@ -45,7 +45,8 @@ pub async fn serve<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
     while let Some(accepted) = connections.next().await {
         let Ok(stream) = accepted else { continue };
         let Ok(slot) = Arc::clone(&slots).acquire_owned().await else { return };
-        let (router, stop) = (Router::clone(&router), stop.clone());
+        let router = Router::clone(&router);
+        let stop = stop.clone();
         let browser = socket(&stream).connect_info();
         spawn_connection(Box::new(stream), browser, router, slot, stop);
     }

@@ -57,9 +57,12 @@ pub(super) async fn finish(
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response> {
-    let (query, cookies) = (Params::of_query(&uri), Cookies::new(&headers, backend.tls));
+    let query = Params::of_query(&uri);
+    let cookies = Cookies::new(&headers, backend.tls);
     let mut page = Login::new(&cookies, &query);
-    (page.method, page.tenant, page.next) = ("sso", tenant.as_str(), local_path(cookies.get(NEXT)));
+    page.method = "sso";
+    page.tenant = tenant.as_str();
+    page.next = local_path(cookies.get(NEXT));
     let mut onward = fragment(&Forward { theme: cookies.get(THEME), to: page.next })?;
     for name in [FLOW, NEXT] {
         cookies.remove(&mut onward, name);

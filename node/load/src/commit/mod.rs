@@ -46,7 +46,8 @@ type Step<'a> = (&'a [Input], Value);
 /// Waits for a run, and passes its state to `show` now and then. Fails unless it succeeded.
 async fn wait(lake: &Lake, id: RunId, mut show: impl FnMut(&Run)) -> Result<Run, Error> {
     let catalog = &lake.services.catalog;
-    let (mut changed, mut shown) = (catalog.store().subscribe(), Instant::now());
+    let mut changed = catalog.store().subscribe();
+    let mut shown = Instant::now();
     loop {
         let run = catalog.view().run(lake.tenant, id)?;
         let run = run.ok_or_else(|| internal(format!("run {id} was deleted")))?;

@@ -101,8 +101,10 @@ impl<'a> Summary<'a> {
     /// Reports how a replacement changed the rows, instead of what its runs did.
     pub fn set_effect(&mut self, Effect { inserted, updated, deleted, unchanged }: Effect) {
         let table = &mut self.table;
-        (table.inserted, table.updated, table.deleted, table.stale) =
-            (inserted, updated, deleted, 0);
+        table.inserted = inserted;
+        table.updated = updated;
+        table.deleted = deleted;
+        table.stale = 0;
         table.unchanged = unchanged + self.plan.summary.unchanged;
         // Only a missed forecast makes a new table replace one.
         if table.is_new {
@@ -161,7 +163,8 @@ impl<'a> Summary<'a> {
 
     /// Fails if a replacement has read fewer records than its files had when they were examined.
     pub fn require_all_records(&self) -> Result<(), Error> {
-        let (read, total) = (self.ingested, self.plan.records);
+        let read = self.ingested;
+        let total = self.plan.records;
         // A run skips the exports of a URL that are incomplete.
         let is_uploaded = self.plan.inputs.iter().all(|input| input.file.path.is_some());
         if !(self.plan.replaces || self.plan.slices.is_some() && is_uploaded) || read >= total {
@@ -175,7 +178,8 @@ impl<'a> Summary<'a> {
     /// Returns the earlier records that a replacement keeps, so that no row is deleted because its
     /// new record was rejected. Marks the load as failed if they cannot be kept.
     pub async fn keep_rejected(&mut self, job: Job<'_>) -> Result<RecordSet, Error> {
-        let (to, rejected) = (&self.plan.to, self.table.rejected);
+        let to = &self.plan.to;
+        let rejected = self.table.rejected;
         // The earlier row at the same position can be a different record.
         let is_keyed = self.plan.target.identity.is_keyed();
         let applies = self.plan.replaces && is_keyed && rejected > 0 && to.rows() > 0;
@@ -199,7 +203,9 @@ impl<'a> Summary<'a> {
         &mut self,
         job: Job<'_>,
     ) -> Result<Result<RecordSet, &'static str>, Error> {
-        let (to, keys, lake) = (&self.plan.to, &self.rejected_keys, job.lake);
+        let to = &self.plan.to;
+        let keys = &self.rejected_keys;
+        let lake = job.lake;
         if keys.iter().any(String::is_empty) {
             return Ok(Err("some have no readable key"));
         }
@@ -214,7 +220,8 @@ impl<'a> Summary<'a> {
         if live.is_empty() {
             return Ok(Ok(RecordSet::default()));
         }
-        let (old, new) = (Arc::new(parse(&old.files)?), Arc::new(parse(&self.plan.target.files)?));
+        let old = Arc::new(parse(&old.files)?);
+        let new = Arc::new(parse(&self.plan.target.files)?);
         let kept = records_of_keys(&lake.services, table, [&old, &new], &live).await?;
         if kept.is_some() {
             let notice =
@@ -226,10 +233,12 @@ impl<'a> Summary<'a> {
 
     /// Returns the keys that have a row.
     async fn live_keys(&self, lake: &Lake, keys: &[String]) -> Result<HashSet<String>, Error> {
-        let (to, mut live) = (&self.plan.to, HashSet::new());
+        let to = &self.plan.to;
+        let mut live = HashSet::new();
         for keys in keys.chunks(QUERY_KEYS) {
             let listed: Vec<String> = keys.iter().map(|key| literal(key)).collect();
-            let (name, listed) = (&to.name, listed.join(", "));
+            let name = &to.name;
+            let listed = listed.join(", ");
             let query = format!(
                 "SELECT _source_key FROM silver.\"{name}\" WHERE _source_key IN ({listed})"
             );

@@ -71,7 +71,8 @@ impl Job<'_> {
         plan: &'a Plan,
         earlier: &RecordSet,
     ) -> Result<Summary<'a>, Error> {
-        let (Self { lake, client, .. }, name) = (self, &plan.to.name);
+        let Self { lake, client, .. } = self;
+        let name = &plan.to.name;
         let mut summary = Summary::new(plan, client);
         let pack = Arc::new(parse(&plan.target.files)?);
         // With a key, a row of the replaced file may stay, or fall back on an earlier record.

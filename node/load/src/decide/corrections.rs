@@ -15,7 +15,8 @@ use crate::invalid;
 impl Job<'_> {
     /// Sets `plan.displaced`. `versions` has the records of the files' earlier versions.
     pub(super) async fn displace(self, plan: &mut Plan, versions: &RecordSet) -> Result<(), Error> {
-        let (services, is_keyed) = (&self.lake.services, plan.target.identity.is_keyed());
+        let services = &self.lake.services;
+        let is_keyed = plan.target.identity.is_keyed();
         if let Some(address) = plan.inputs.iter().find_map(Input::corrected) {
             let is_plain = !plan.replaces && plan.inputs.len() == 1 && plan.records == 1;
             let Some(table) = plan.to.table.as_ref().filter(|_| is_plain) else {

@@ -28,7 +28,8 @@ impl Job<'_> {
     ) -> Result<Option<Plan>, Error> {
         let table = &collection.name;
         let (path, file) = spool.create("documents")?;
-        let (mut out, mut skipped) = (BufWriter::new(file), Vec::new());
+        let mut out = BufWriter::new(file);
+        let mut skipped = Vec::new();
         let to = Destination::find(self.lake, table, false)?;
         let encoding = to.table.as_ref().and_then(|table| table.encoding.as_deref());
         for (key, document) in &collection.files {

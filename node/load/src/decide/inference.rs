@@ -134,7 +134,9 @@ pub async fn infer(
 ) -> Result<String, Error> {
     let groups::Found { groups, skipped, .. } = groups::find(None, &client, files, options).await?;
     let Some(first) = groups.first() else { return Err(no_records(files, &skipped)) };
-    let (choice, mut notices, mut tables) = (options::choice(options), skipped, Vec::new());
+    let choice = options::choice(options);
+    let mut notices = skipped;
+    let mut tables = Vec::new();
     for group in &groups {
         let load = Load { choice: &choice, stored: None, replaces: false };
         let mut found = examine(&client, group, options, load).await?;

@@ -173,7 +173,8 @@ impl Job<'_> {
 
     /// Checks the options against the table, and completes the settings of the inputs.
     async fn prepare(self, group: &mut Group, to: &mut Destination) -> Result<(), Error> {
-        let (first, name) = (&group.inputs[0], group.name.clone());
+        let first = &group.inputs[0];
+        let name = group.name.clone();
         to.check_source(first.file.path.is_none().then(|| first.shown()))?;
         to.read_history(self.lake).await?;
         to.replaced_file = self.replaced_file(to)?;
@@ -206,7 +207,8 @@ impl Job<'_> {
 
     /// Returns whether a replacement chooses the key as for a new table.
     fn starts_over(self, group: &Group, to: &Destination, stored: &Stored) -> bool {
-        let (names, key) = (&group.inputs[0].columns, stored.key_columns());
+        let names = &group.inputs[0].columns;
+        let key = stored.key_columns();
         match stored.identity {
             _ if to.is_blank => stored.has_generated_key(),
             _ if !self.options.key.is_empty() => false,

@@ -86,7 +86,8 @@ pub(super) fn describe(
 impl Job<'_> {
     /// Fails unless the user's role allows the options.
     pub fn require_nested_options(self) -> Result<(), Error> {
-        let (lake, options) = (self.lake, self.options);
+        let lake = self.lake;
+        let options = self.options;
         let is_used = !(options.records_path.is_empty() && options.nested.is_empty());
         if is_used && !lake.host.may_edit_packs() {
             let why =
@@ -150,7 +151,8 @@ impl Job<'_> {
 
     /// Changes only the path, for the files that arrive from now on.
     pub async fn change_path(self) -> Result<LoadedTable, Error> {
-        let (name, path) = (&self.options.name, &self.options.records_path);
+        let name = &self.options.name;
+        let path = &self.options.records_path;
         if name.is_empty() || path == ALL_LISTS || self.options.dry_run {
             return Err(invalid("specify the files to load"));
         }

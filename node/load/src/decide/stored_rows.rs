@@ -16,7 +16,8 @@ pub(super) fn notices(lake: &Lake, plan: &Plan) -> Result<Vec<Message>, Error> {
     let Some(stored) = to.stored.as_ref().filter(|_| to.rows() > 0) else { return Ok(Vec::new()) };
     let connector = to.any_connector(lake);
     let view = lake.services.catalog.view();
-    let (scope, feeds) = (view.load_scope(&connector, stream)?, view.feeds(lake.tenant, stream)?);
+    let scope = view.load_scope(&connector, stream)?;
+    let feeds = view.feeds(lake.tenant, stream)?;
     let is_shared = feeds.iter().any(|of| !of.is_loaded() && of.scope() == scope);
     // Unlike a folder's next export, a database sends only the rows that change.
     if plan.replaces && is_shared && database_of(&feeds).count() > 0 {

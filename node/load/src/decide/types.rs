@@ -89,7 +89,8 @@ impl Strays {
                 }
             };
             values.truncate(EXAMPLES);
-            let (column, new_type) = (def.name.clone(), def.kind.to_string());
+            let column = def.name.clone();
+            let new_type = def.kind.to_string();
             let mut message = match was {
                 Some(_) => format!("column {column} changes from {old_type} to {new_type}"),
                 None => format!("column {column} is {new_type} instead of {old_type}"),
@@ -119,7 +120,8 @@ impl Job<'_> {
         found: &mut Examined,
         replaces: bool,
     ) -> Result<Strays, Error> {
-        let (readers, mut strays) = (readers(stored.as_deref(), &found.table), Strays::default());
+        let readers = readers(stored.as_deref(), &found.table);
+        let mut strays = Strays::default();
         for (at, (field, def)) in found.table.fields.iter_mut().zip(readers).enumerate() {
             let values = stray_values(field, def.as_ref(), replaces);
             let is_fixed = def.as_ref().is_some_and(|def| def.origin == TypeOrigin::Fixed);
@@ -157,7 +159,8 @@ impl Job<'_> {
 
     /// Fails if rejecting a column's invalid values would also remove stored rows.
     async fn require_readable(self, to: &Destination, column: &str) -> Result<(), Error> {
-        let (table, flag) = (&to.name, format!("unreadable:{column}"));
+        let table = &to.name;
+        let flag = format!("unreadable:{column}");
         let query =
             format!("SELECT 1 FROM silver.\"{table}\" WHERE array_has(_flags, '{flag}') LIMIT 1");
         if to.check(self.lake, &query).await?.is_empty() {
@@ -182,7 +185,8 @@ impl Job<'_> {
         if to.is_blank || readers.iter().all(Option::is_none) {
             return Ok(Columns::Discarded);
         }
-        let (texts, mut restored) = (stored.typed_texts(found), HashMap::new());
+        let texts = stored.typed_texts(found);
+        let mut restored = HashMap::new();
         if texts.is_empty() {
             return Ok(Columns::Kept(restored));
         }
@@ -247,12 +251,14 @@ impl Job<'_> {
                 empty.push(column);
             }
         }
-        let (mut retyped, selected) = (stored.clone(), |column: &String| empty.contains(column));
+        let mut retyped = stored.clone();
+        let selected = |column: &String| empty.contains(column);
         // A rule or an index may need text.
         if empty.is_empty() || retyped.infer_types(found, selected).is_err() {
             return Ok(None);
         }
-        let (old, new) = (Arc::new(parse(&stored.files)?), Arc::new(parse(&retyped.files)?));
+        let old = Arc::new(parse(&stored.files)?);
+        let new = Arc::new(parse(&retyped.files)?);
         if !losses(&self.lake.services, table, &old, &new).await?.is_empty() {
             return Ok(None);
         }
@@ -272,8 +278,10 @@ impl Job<'_> {
         if !target.identity.is_keyed() {
             return Ok(None);
         }
-        let (services, created) = (&self.lake.services, table.key_types.as_deref());
-        let (mut files, mut warning) = (target.files.clone(), None);
+        let services = &self.lake.services;
+        let created = table.key_types.as_deref();
+        let mut files = target.files.clone();
+        let mut warning = None;
         if replaces
             && to.other_pack.is_none()
             && self.lake.host.may_edit_packs()

@@ -21,7 +21,9 @@ fn misfits(target: &Stored, found: &Table, def: &FieldDef) -> Option<String> {
     let values: Vec<String> = field.misfits(def).into_iter().map(|(text, _)| text).collect();
     let outcome = if def.on_error == OnError::Round { "rounded or null" } else { "null" };
     (!values.is_empty()).then(|| {
-        let (name, kind, values) = (&def.name, def.kind, examples(&values));
+        let name = &def.name;
+        let kind = def.kind;
+        let values = examples(&values);
         format!("warning: column {name} stays {kind}, so values such as {values} are {outcome}")
     })
 }
@@ -52,7 +54,8 @@ pub(super) fn require_known_headers(plan: &Plan, pack: &str) -> Result<(), Error
 
 /// Returns whether two columns could hold the same values.
 fn are_alike(a: FieldType, b: FieldType) -> bool {
-    let (a, b) = (a.arrow(0), b.arrow(0));
+    let a = a.arrow(0);
+    let b = b.arrow(0);
     a == b || a.is_numeric() && b.is_numeric() || a.is_temporal() && b.is_temporal()
 }
 
@@ -68,7 +71,8 @@ impl Job<'_> {
         let (Some(table), Some(old)) = (&to.table, &to.stored) else { return Ok(Vec::new()) };
         let separated = lost_aliases(&old.entity, &target.entity);
         if !separated.is_empty() && !replaces {
-            let (old, new) = (Arc::new(parse(&old.files)?), Arc::new(parse(&target.files)?));
+            let old = Arc::new(parse(&old.files)?);
+            let new = Arc::new(parse(&target.files)?);
             let lost = losses(&self.lake.services, table, &old, &new).await?;
             if let Some(loss) = lost.iter().find(|loss| separated.contains(&loss.column)) {
                 return Err(alias_in_use(&loss.column));
@@ -95,7 +99,8 @@ impl Job<'_> {
         let (Some(table), Some(old)) = (&to.table, &to.stored) else { return Ok(None) };
         // Files that share no field with the table are meant to replace its columns.
         let is_related = lacking.len() < old.entity.fields().len();
-        let (mut without, mut emptied) = (old.clone(), Vec::new());
+        let mut without = old.clone();
+        let mut emptied = Vec::new();
         for name in lacking.into_iter().filter(|name| !name.starts_with('_')) {
             let files = Column::find(&without.files, &without.entity, &name)?.dropped()?;
             let query = format!(

@@ -35,7 +35,8 @@ pub(crate) fn separate(
     files: Vec<LocalFile>,
     options: &LoadOptions,
 ) -> Result<(Vec<Collection>, Vec<LocalFile>), Error> {
-    let (mut collections, mut rest) = (BTreeMap::<String, Collection>::new(), Vec::new());
+    let mut collections = BTreeMap::<String, Collection>::new();
+    let mut rest = Vec::new();
     for file in files {
         let path = Path::new(&file.origin.path);
         let folder = match given(&file.origin.directory) {

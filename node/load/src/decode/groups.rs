@@ -143,7 +143,8 @@ fn series(name: &str) -> Vec<&str> {
 impl Group {
     /// Creates the group of one input. Fails if it has no records.
     async fn of(mut input: Input) -> Result<Self, Error> {
-        let (mut inference, mut is_json) = (Inference::default(), false);
+        let mut inference = Inference::default();
+        let mut is_json = false;
         let mut is_export = false;
         // The columns do not depend on the last row, about which the table may have an answer.
         let mut start = input.clone();
@@ -174,7 +175,8 @@ impl Group {
             return Err(invalid(Message::of(why, &advice)));
         }
         let fields = inference.finish("", FormatHints::default()).fields;
-        let (path, name) = (full_path(&input), own_name(&input));
+        let path = full_path(&input);
+        let name = own_name(&input);
         if paths.is_overriding && input.file.path.is_some() {
             input.config["records_path"] = Value::from(paths.read.clone().unwrap_or_default());
         }
@@ -287,7 +289,8 @@ impl Group {
 
     /// Returns whether both are periods of one report or dated series, whose columns can be renamed.
     fn is_continued_by(&self, other: &Self) -> bool {
-        let (own, next) = (&self.inputs[0], &other.inputs[0]);
+        let own = &self.inputs[0];
+        let next = &other.inputs[0];
         let is_dated = |input: &Input| is_stamped(&crate::find::file_name(&full_path(input)));
         let is_series = own.file.listed.is_some() && next.file.listed.is_some()
             || self.folder == other.folder && is_dated(own) && is_dated(next);
@@ -303,7 +306,8 @@ async fn tables_of(
     lists: Vec<Input>,
     skipped: &mut Vec<String>,
 ) -> Result<Vec<Group>, Error> {
-    let (mut sheets, mut found) = (Vec::new(), Vec::new());
+    let mut sheets = Vec::new();
+    let mut found = Vec::new();
     for list in lists {
         found.push(Group::of(list).await?);
     }
@@ -448,7 +452,8 @@ pub(crate) async fn find(
         input.records_path = recorded.path.clone().or(earlier);
         let lists = Box::pin(recorded.split(&input, options)).await?;
         let is_remote = input.file.path.is_none();
-        let (path, is_listed) = (full_path(&input), input.file.listed.is_some());
+        let path = full_path(&input);
+        let is_listed = input.file.listed.is_some();
         let is_part = !is_remote && may_be_empty(&input, recorded.slice, options);
         let found = Box::pin(tables_of(client, input.clone(), lists, &mut skipped)).await;
         // An export may have empty parts, but no unreadable ones.

@@ -90,7 +90,8 @@ impl Input {
 
     /// Creates a connector that reads only this input.
     pub fn connector(&self) -> Result<Arc<dyn Connector>, Error> {
-        let (mut config, partitions) = (self.config.clone(), &self.file.origin.partitions);
+        let mut config = self.config.clone();
+        let partitions = &self.file.origin.partitions;
         if let Some(member) = &self.member {
             config["members"] = json!([member]);
         }

@@ -47,7 +47,8 @@ impl Recorded {
         if let Some(table) = view.table_by_name(lake.tenant, Layer::Silver, name)? {
             let is_replaced =
                 table.slice.is_some() || table.disposition == Some(Disposition::Replace);
-            let (path, slice) = (table.records_path, table.slice);
+            let path = table.records_path;
+            let slice = table.slice;
             return Ok(Self { path, is_replaced, slice, lists: Vec::new() });
         }
         let file = full_path(input);

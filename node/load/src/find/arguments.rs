@@ -99,7 +99,9 @@ fn is_prose(path: &Path) -> bool {
 /// Lists the files at or below a path in the order of their names. `admits` selects the entries of
 /// each directory.
 fn walk(root: &Path, mut admits: impl FnMut(&Path) -> bool) -> Result<Vec<PathBuf>, Error> {
-    let (mut files, mut seen, mut open) = (Vec::new(), HashSet::new(), vec![root.to_owned()]);
+    let mut files = Vec::new();
+    let mut seen = HashSet::new();
+    let mut open = vec![root.to_owned()];
     while let Some(path) = open.pop() {
         if path != root && !admits(&path) {
             continue;
@@ -236,14 +238,16 @@ impl Found {
             rest.push(input.to_owned());
             return Ok(());
         };
-        let (dir, is_listed) = (dir.canonicalize().map_err(read_error(path))?, path.is_dir());
+        let dir = dir.canonicalize().map_err(read_error(path))?;
+        let is_listed = path.is_dir();
         for document in documents {
             let file = dir.join(&document);
             let Some(path) = file.to_str().map(str::to_owned) else {
                 self.notices.push(format!("skipped {}: the name is not valid UTF-8", text(&file)));
                 continue;
             };
-            let (name, directory) = (text(&document), text(&dir));
+            let name = text(&document);
+            let directory = text(&dir);
             let unreadable =
                 std::fs::File::open(&file).err().map(|e| e.to_string()).unwrap_or_default();
             let content = unreadable.is_empty().then_some(file);
@@ -300,7 +304,9 @@ impl Found {
 /// # Errors
 /// Fails if a path cannot be listed, or if there are arguments but no files.
 pub fn find(inputs: &[String], wanted: Documents) -> Result<Found, Error> {
-    let (mut found, mut rest, mut seen) = (Found::default(), Vec::new(), HashSet::new());
+    let mut found = Found::default();
+    let mut rest = Vec::new();
+    let mut seen = HashSet::new();
     for input in inputs {
         match wanted {
             Documents::None => rest.push(input.clone()),

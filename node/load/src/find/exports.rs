@@ -50,7 +50,8 @@ pub(crate) fn select(files: &mut Vec<LocalFile>) -> Vec<String> {
     let orphan = manifests.orphan(parts.iter());
     let orphan =
         orphan.map(|own| format!("warning: skipped {}: its period has no manifest", own.name));
-    let (mut warnings, mut current) = (Vec::from_iter(orphan), HashMap::new());
+    let mut warnings = Vec::from_iter(orphan);
+    let mut current = HashMap::new();
     warnings.extend(manifests.faults().map(|fault| format!("warning: {fault}")));
     for export in manifests.exports(&parts) {
         if let Some(why) = &export.awaits {

@@ -65,7 +65,9 @@ impl Spool {
         client: &Client,
         mut request: LoadFilesRequest,
     ) -> Result<Vec<LocalFile>, Error> {
-        let (mut files, mut listed, mut unchecked) = (Vec::new(), 0, 0);
+        let mut files = Vec::new();
+        let mut listed = 0;
+        let mut unchecked = 0;
         let mut current: Option<Receiving> = None;
         loop {
             if let Some(origin) = request.file.take() {

@@ -82,7 +82,8 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread")]
     async fn a_voter_that_loses_the_leader_alone_does_not_depose_it() {
-        let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
+        let dir = tempfile::tempdir().unwrap();
+        let wires = Arc::new(TestNetwork::default());
         let nodes = voters(dir.path(), &wires, 3).await;
         let first = nodes[0].meta_log();
         let all = first.read_position().await.unwrap();
@@ -102,7 +103,8 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread")]
     async fn candidates_do_not_retry_in_lockstep() {
-        let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
+        let dir = tempfile::tempdir().unwrap();
+        let wires = Arc::new(TestNetwork::default());
         let nodes = voters(dir.path(), &wires, 3).await;
         wires.lose_votes();
         wires.cut_off(2, true);
@@ -124,7 +126,8 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread")]
     async fn the_survivor_with_the_longer_log_leads_in_time() {
-        let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
+        let dir = tempfile::tempdir().unwrap();
+        let wires = Arc::new(TestNetwork::default());
         let mut nodes = voters(dir.path(), &wires, 3).await;
         // Node 3 would win a tie with its higher ID, but it lacks the last command.
         wires.cut_off(3, true);

@@ -70,7 +70,8 @@ impl HardStateReader {
 /// # Errors
 /// Fails on an I/O error or a corrupt log.
 pub fn forget_all_but_vote(raft: &std::path::Path, node_id: u64) -> io::Result<()> {
-    let (log, fresh) = (raft.join("log"), raft.join("log.new"));
+    let log = raft.join("log");
+    let fresh = raft.join("log.new");
     let options = crate::LogOptions::default();
     if log.exists() {
         let promised = LogStore::open(&log, node_id, options)?.hard_state();
@@ -126,8 +127,8 @@ mod tests {
         id: u64,
         abstains: bool,
     ) -> (RaftRuntime, Arc<MemoryState>) {
-        let (state, transport) =
-            (MemoryState::shared(), Arc::clone(wires) as Arc<dyn RaftTransport>);
+        let state = MemoryState::shared();
+        let transport = Arc::clone(wires) as Arc<dyn RaftTransport>;
         let options = RaftOptions { abstains, ..RaftOptions::default() };
         let node = RaftRuntime::open(dir, id, Arc::clone(&state) as Arc<_>, options, transport)
             .await
@@ -162,9 +163,11 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread")]
     async fn rolled_back_voter_cannot_elect_a_stale_leader() {
-        let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
+        let dir = tempfile::tempdir().unwrap();
+        let wires = Arc::new(TestNetwork::default());
         let mut nodes = voters(dir.path(), &wires, 3).await;
-        let (old, first) = (dir.path().join("old"), nodes[0].meta_log());
+        let old = dir.path().join("old");
+        let first = nodes[0].meta_log();
         assert!(matches!(first.propose(b"one".to_vec()).await, Outcome::Done(_)));
         nodes[1].hard_state_reader().now().await.unwrap();
         copy(&dir.path().join("2"), &old);
@@ -203,7 +206,8 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread")]
     async fn node_that_keeps_only_its_vote_resyncs_the_catalog() {
-        let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
+        let dir = tempfile::tempdir().unwrap();
+        let wires = Arc::new(TestNetwork::default());
         let mut nodes = voters(dir.path(), &wires, 3).await;
         let first = nodes[0].meta_log();
         assert!(matches!(first.propose(b"one".to_vec()).await, Outcome::Done(_)));

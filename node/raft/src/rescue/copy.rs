@@ -190,7 +190,8 @@ mod tests {
         read_copy(File::open(&copy).unwrap()).unwrap().read_to_end(&mut exported).unwrap();
         assert!(!exported.is_empty());
 
-        let (home, state) = (dir.path().join("second"), MemoryState::shared());
+        let home = dir.path().join("second");
+        let state = MemoryState::shared();
         state.import(&mut exported.as_slice()).unwrap();
         bootstrap(&home, 7, RaftNode::default(), state.as_ref()).await.unwrap();
         assert_eq!(state.commands().len(), 30);

@@ -87,7 +87,8 @@ async fn replay(
     upto: Option<LogId>,
 ) -> io::Result<()> {
     let (applied, _) = machine.applied_state().await?;
-    let (mut next, end) = (after(applied), after(upto));
+    let mut next = after(applied);
+    let end = after(upto);
     while next < end {
         let entries = log.limited_get_log_entries(next, end).await?;
         if entries.first().map(|e| e.log_id.index) != Some(next) {
@@ -171,7 +172,8 @@ mod tests {
     #[tokio::test]
     async fn sole_voter_is_copied_completely_and_left_unchanged() {
         let dir = tempfile::tempdir().unwrap();
-        let (home, copy) = (dir.path().join("node"), dir.path().join("copy"));
+        let home = dir.path().join("node");
+        let copy = dir.path().join("copy");
         let options = || RaftOptions {
             snapshot_after_entries: 20,
             keep_entries: 5,

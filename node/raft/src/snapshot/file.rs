@@ -140,7 +140,10 @@ impl Trailer {
         file.seek(SeekFrom::Start(0))?;
         file.read_exact(&mut magic)?;
         file.seek(SeekFrom::Start(total - TRAILER_BYTES))?;
-        let (mut body, mut meta, mut sum, mut end) = ([0; 8], [0; 4], [0; 32], [0; 8]);
+        let mut body = [0; 8];
+        let mut meta = [0; 4];
+        let mut sum = [0; 32];
+        let mut end = [0; 8];
         file.read_exact(&mut body)?;
         file.read_exact(&mut meta)?;
         file.read_exact(&mut sum)?;

@@ -31,7 +31,8 @@ async fn open(dir: &Path, wires: &Arc<TestNetwork>, id: u64) -> (RaftRuntime, Ar
 
 #[tokio::test(flavor = "multi_thread")]
 async fn snapshot_transfer_restarts_after_the_receiver_stops() {
-    let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
+    let dir = tempfile::tempdir().unwrap();
+    let wires = Arc::new(TestNetwork::default());
     let (leader, state) = open(dir.path(), &wires, 1).await;
     leader.found(RaftNode::default()).await.unwrap();
     leader.ready(Duration::from_secs(10)).await.unwrap();

@@ -99,7 +99,8 @@ impl World {
 
     /// Reads `n` items and writes a file if they produce records.
     fn read(&mut self, n: u64) -> (Option<usize>, u64) {
-        let (from, to) = (self.shard.position, self.shard.position + n);
+        let from = self.shard.position;
+        let to = self.shard.position + n;
         let (items, void): (Vec<u64>, Vec<u64>) =
             (from..to).partition(|i| is_record(*i, self.shard.epoch));
         self.void.extend(void);

@@ -68,7 +68,8 @@ impl DenialLog {
             call: call.to_owned(),
             why: why.to_owned(),
         };
-        let (catalog, email) = (self.catalog.clone(), by.logged_name());
+        let catalog = self.catalog.clone();
+        let email = by.logged_name();
         tokio::spawn(async move {
             // The catalog refuses the command, which marks the audit entry as refused.
             let failure = catalog.propose(&email, command).await.err().map(Error::from);
@@ -85,7 +86,9 @@ mod tests {
 
     #[test]
     fn each_user_has_an_hourly_budget() {
-        let (start, noisy, other) = (Instant::now(), UserId::generate(), UserId::generate());
+        let start = Instant::now();
+        let noisy = UserId::generate();
+        let other = UserId::generate();
         let mut budget = Budget { since: start, used: HashMap::new() };
         assert!((0..DENIALS_PER_HOUR).all(|_| budget.take(noisy, start)));
         assert!(!budget.take(noisy, start + HOUR / 2));

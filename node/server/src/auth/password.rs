@@ -17,7 +17,8 @@ pub fn hash(text: &str) -> Result<Password, Error> {
             "a password must have {MIN_CHARACTERS} to {MAX_CHARACTERS} characters"
         )));
     }
-    let (salt, mut hash) = (rand::random::<[u8; 16]>(), [0; 32]);
+    let salt = rand::random::<[u8; 16]>();
+    let mut hash = [0; 32];
     pbkdf2::derive(PBKDF2_HMAC_SHA512, ITERATIONS, &salt, text.as_bytes(), &mut hash);
     Ok(Password { iterations: ITERATIONS.get(), salt, hash })
 }

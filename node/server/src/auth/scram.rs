@@ -32,7 +32,8 @@ fn sign(key: &[u8; 32], message: &[u8]) -> [u8; 32] {
 impl TokenSecret {
     /// Derives the token's SCRAM verifier.
     pub fn scram_keys(&self) -> ScramKeys {
-        let (mut salted, password) = (Zeroizing::new([0; 32]), self.expose().as_bytes());
+        let mut salted = Zeroizing::new([0; 32]);
+        let password = self.expose().as_bytes();
         pbkdf2::derive(
             pbkdf2::PBKDF2_HMAC_SHA256,
             SCRAM_ITERATIONS,
@@ -49,7 +50,9 @@ impl TokenSecret {
 
 /// Returns an account's tokens with their hashes.
 fn tokens(catalog: &Catalog, account: &Account) -> Result<Vec<([u8; 32], Token)>, Error> {
-    let (view, mut owners, mut found) = (catalog.view(), Vec::new(), Vec::new());
+    let view = catalog.view();
+    let mut owners = Vec::new();
+    let mut found = Vec::new();
     let tenant = account.tenant.as_ref().map(|slug| view.get::<TenantSlugs>(slug)).transpose()?;
     match &account.email {
         // Addresses are stored as they were written, but match in any case.

@@ -81,7 +81,8 @@ fn principal(tenant: TenantId, role: Role) -> Principal {
 
 #[test]
 fn tokens_are_256_random_bits_and_never_shown() {
-    let (a, b) = (TokenSecret::generate(), TokenSecret::generate());
+    let a = TokenSecret::generate();
+    let b = TokenSecret::generate();
     assert_ne!(a.expose(), b.expose());
     assert_eq!(a.expose().len(), 3 + 64);
     assert_eq!(TokenSecret::parse(a.expose()).unwrap().hash(), a.hash());

@@ -187,8 +187,8 @@ pub struct Listing {
 #[boxed]
 pub async fn list(store: &Store) -> Result<Listing, Error> {
     let mut objects = store.list(BACKUP_ROOT);
-    let (mut records, mut parts) =
-        (std::collections::BTreeSet::new(), std::collections::BTreeSet::new());
+    let mut records = std::collections::BTreeSet::new();
+    let mut parts = std::collections::BTreeSet::new();
     while let Some(object) = objects.try_next().await.map_err(Error::from)? {
         match object.location.as_ref().parse::<Key>() {
             Ok(Key::Backup { backup, part: None }) => drop(records.insert(backup)),
@@ -311,7 +311,8 @@ mod tests {
 
     #[tokio::test]
     async fn multipart_backup_round_trips_and_detects_corruption() {
-        let ((_lake, store), dir) = (store(), tempfile::tempdir().unwrap());
+        let (_lake, store) = store();
+        let dir = tempfile::tempdir().unwrap();
         let (file, content) = bytes(2 * PART_BYTES as usize + 5);
         let written = write(&store, file, backup(1, 7)).await.unwrap();
         assert_eq!((written.size, written.parts.len()), (content.len() as u64, 3));
@@ -340,7 +341,8 @@ mod tests {
         let orders =
             |l: &Listing| l.backups.iter().map(|b| (b.incarnation, b.version)).collect::<Vec<_>>();
         assert_eq!(orders(&list(&store).await.unwrap()), [(2, 8), (2, 5), (1, 99), (1, 10)]);
-        let (dead, at_work) = (id_at(NOW - 2 * DAY), id_at(NOW - DAY / 2));
+        let dead = id_at(NOW - 2 * DAY);
+        let at_work = id_at(NOW - DAY / 2);
         for id in [dead, at_work] {
             store
                 .put(

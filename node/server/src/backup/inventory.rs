@@ -225,10 +225,12 @@ pub(crate) async fn inspect(
     }
     present.extend(take_bundled(&mut named, &bundles));
     present.sort_by_cached_key(|object| std::cmp::Reverse(written_at(&object.path)));
-    let (mut left, mut unread) = (budget, 0);
+    let mut left = budget;
+    let mut unread = 0;
     for object in present {
         let tier = object.entry.as_ref().map(|of| catalog.view().tier(object.table, of.file.id));
-        let (is_cold, cost) = (tier.transpose()?.flatten().is_some(), object.size.max(MIN_COST));
+        let is_cold = tier.transpose()?.flatten().is_some();
+        let cost = object.size.max(MIN_COST);
         if is_cold || cost > left {
             unread += 1;
             continue;
@@ -285,7 +287,8 @@ impl Inventory {
     pub fn outruns_journal(&self, catalog: &Catalog, time: i64) -> Result<bool, Error> {
         let view = catalog.view();
         for file in self.bronze.iter().filter(|file| written_at(&file.path) > Some(time)) {
-            let (tenant, origin) = (file.footer.tenant, file.footer.origin.as_ref());
+            let tenant = file.footer.tenant;
+            let origin = file.footer.origin.as_ref();
             let Some((origin, run)) = origin.filter(|of| !of.packed).zip(file.footer.run) else {
                 continue;
             };
@@ -363,7 +366,8 @@ async fn names(
     store: &Store,
     since: i64,
 ) -> Result<(Named, HashSet<FileId>), Error> {
-    let (mut named, mut known) = (Vec::new(), HashSet::new());
+    let mut named = Vec::new();
+    let mut known = HashSet::new();
     let (tables, folded) = {
         let view = catalog.view();
         for ((table, _, id), entry) in view.all::<Files>()? {

@@ -96,13 +96,15 @@ impl Backups {
     #[boxed]
     pub async fn keep_journal(self: Arc<Self>) {
         let work = async {
-            let (mut seen, mut since) = (0, Instant::now());
+            let mut seen = 0;
+            let mut since = Instant::now();
             loop {
                 tokio::time::sleep(TICK).await;
                 let stored = self.journal.stored.load(Ordering::Relaxed);
                 let tail = &self.services.catalog.store().tail;
                 if stored != seen || stored >= tail.last() {
-                    (seen, since) = (stored, Instant::now());
+                    seen = stored;
+                    since = Instant::now();
                 }
                 let is_due = since.elapsed() >= INTERVAL || tail.is_filling();
                 if self.is_failing() || is_due && self.raft.leads() {
@@ -114,7 +116,8 @@ impl Backups {
     }
 
     async fn store_entries(&self) -> Result<(), Error> {
-        let (services, raft) = (&self.services, self.raft.state());
+        let services = &self.services;
+        let raft = self.raft.state();
         let tail = &services.catalog.store().tail;
         let wanted = tail.last().max(raft.last_applied);
         let mut writer = self.journal.writer.lock().await;

@@ -50,7 +50,8 @@ impl Segment {
 /// Lists the segments in order.
 #[boxed]
 pub async fn list(store: &Store) -> Result<Vec<Segment>, Error> {
-    let (mut objects, mut all) = (store.list(ROOT), Vec::new());
+    let mut objects = store.list(ROOT);
+    let mut all = Vec::new();
     while let Some(object) = objects.try_next().await? {
         all.extend(Segment::parse(object.location.as_ref()));
     }
@@ -146,7 +147,8 @@ pub async fn replay(
             }
             entries => entries?,
         };
-        let (state, observer) = (Arc::clone(state), observer.clone());
+        let state = Arc::clone(state);
+        let observer = observer.clone();
         index = blocking(move || {
             for entry in entries {
                 if entry.index == index + 1 && index < until && state.redo(entry)? {

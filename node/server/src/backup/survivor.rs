@@ -64,7 +64,8 @@ impl Drop for Scratch {
 /// Fails if the node is running or has no catalog, or on an I/O error.
 #[boxed(?Send)]
 pub async fn save(config: &Config, to: &Path) -> Result<Saved, Error> {
-    let (data, id) = (&config.node.data_dir, config.node.id);
+    let data = &config.node.data_dir;
+    let id = config.node.id;
     let raft = data.join("raft");
     if !raft.is_dir() {
         let why = format!(

@@ -66,7 +66,8 @@ impl Backups {
     }
 
     async fn compare(&self, data: &Path) -> Result<BackupVerification, Error> {
-        let (store, incarnation) = (&self.services.store, self.services.cluster.incarnation);
+        let store = &self.services.store;
+        let incarnation = self.services.cluster.incarnation;
         let backup = self.list().await?.backups.into_iter().find(|b| b.incarnation == incarnation);
         let mut result =
             BackupVerification { backup: backup.as_ref().map(message), ..Default::default() };
@@ -80,7 +81,8 @@ impl Backups {
         let acknowledged = self.journal.stored.load(Ordering::Relaxed).min(until);
 
         let scratch = Scratch::next_to(&data.join("verify"))?;
-        let (copy, directory) = (scratch.0.join("backup"), scratch.0.join("catalog"));
+        let copy = scratch.0.join("backup");
+        let directory = scratch.0.join("catalog");
         let loaded = async {
             if let Some(damage) = archive::fetch(store, &backup, &copy).await? {
                 return Err(damage);
@@ -96,7 +98,8 @@ impl Backups {
         let replayed =
             segment::replay(store, &state, incarnation, backup.log_index, until, None).await?;
         let (time, version) = state.clock()?;
-        (result.version, result.catalog_time) = (version, Some(lakewright_api::time(time)));
+        result.version = version;
+        result.catalog_time = Some(lakewright_api::time(time));
         match (replayed.gap, checksum_at(&live, replayed.index)) {
             (Some(gap), _) => differs(result, &gap),
             _ if replayed.index < acknowledged => {

@@ -26,7 +26,8 @@ impl FolderPeers for ClusterFolders {
         let address = self.here.address_of(node.0).ok_or_else(|| {
             Error::new(ErrorCode::Unavailable, format!("node {node} has left the cluster"))
         })?;
-        let (mut peer, body) = (self.peers.to(&address)?, question.into());
+        let mut peer = self.peers.to(&address)?;
+        let body = question.into();
         let answer = within(ANSWER_WITHIN, peer.folder(FolderMessage { body })).await?;
         Ok(answer.body.to_vec())
     }

@@ -126,7 +126,8 @@ fn take(links: &Links, answer: &BeatAnswer) {
 /// Sends heartbeats and logs leader changes until shutdown.
 #[boxed]
 pub async fn run(services: Arc<Services>, links: Links, stop: CancellationToken) {
-    let (mut known, mut gauges) = (None, Gauges::default());
+    let mut known = None;
+    let mut gauges = Gauges::default();
     let mut version = 0;
     loop {
         let leader = links.here.leader_id();

@@ -128,7 +128,8 @@ impl HeartbeatTracker {
         roll: &MembershipView,
         agrees: Option<bool>,
     ) -> NodeIdentity {
-        let (node, now) = (beat.node, Instant::now());
+        let node = beat.node;
+        let now = Instant::now();
         let identity = self.identity(node, &beat.process, &beat.cluster_address);
         if identity != NodeIdentity::Known {
             return identity;

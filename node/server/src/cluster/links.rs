@@ -193,13 +193,15 @@ pub async fn open(
     renews: bool,
 ) -> Result<(RaftRuntime, Catalog, Links), Error> {
     let data: &Path = &config.node.data_dir;
-    let (id, ready_within) = (config.node.id, options.lead_within);
+    let id = config.node.id;
+    let ready_within = options.lead_within;
     let at = listener
         .local_addr()
         .map_err(|e| crate::platform::startup_error("reading a listener's address", e))?;
     let tls = certificates(config)?;
-    let (address, instance, process) =
-        (advertised(config, at), join::instance(data)?, Uuid::new_v4().to_string());
+    let address = advertised(config, at);
+    let instance = join::instance(data)?;
+    let process = Uuid::new_v4().to_string();
     let incarnation = Incarnation::open(data)?;
     let peers = Arc::new(Peers::new(
         &keys.current.proof(),
@@ -210,12 +212,15 @@ pub async fn open(
     let replicated = Arc::new(CatalogState(Arc::clone(state)));
     let transport = Arc::clone(&peers) as Arc<dyn lakewright_raft::RaftTransport>;
     let raft = RaftRuntime::open(&data.join("raft"), id, replicated, options, transport).await?;
-    let (here, members, beats) =
-        (raft.meta_log(), raft.members(), Arc::new(HeartbeatTracker::default()));
+    let here = raft.meta_log();
+    let members = raft.members();
+    let beats = Arc::new(HeartbeatTracker::default());
     let log = ClusterLog::new(id, here.clone(), Arc::clone(&peers));
     let catalog = Catalog::new(Arc::clone(state), Arc::new(RaftProposer(Arc::new(log.clone()))));
-    let (stop, exchange) = (CancellationToken::new(), ExchangeService::default());
-    let (worker, forwarded) = (WorkerEndpoint::default(), ForwardedEndpoint::default());
+    let stop = CancellationToken::new();
+    let exchange = ExchangeService::default();
+    let worker = WorkerEndpoint::default();
+    let forwarded = ForwardedEndpoint::default();
     // A resyncing node is already a member and receives the catalog from the leader.
     let admitted = Arc::new(AtomicBool::new(renews));
     let store = Arc::new(OwnStore::new(store_config(config)));
@@ -305,7 +310,9 @@ pub async fn open(
     crash::point("cluster.caught_up");
     join::mark_joined(data);
     resync::done(data);
-    let (data, news, ends) = (data.to_owned(), Arc::default(), Arc::default());
+    let data = data.to_owned();
+    let news = Arc::default();
+    let ends = Arc::default();
     let health = Arc::new(Health::new(here.clone(), config));
     Ok((
         raft,

@@ -102,7 +102,8 @@ impl Peers {
             Error::new(ErrorCode::Internal, "the cluster key proof is not a valid header value")
         })?;
         proof.set_sensitive(true);
-        let (moves, lines) = (Mutex::default(), Mutex::default());
+        let moves = Mutex::default();
+        let lines = Mutex::default();
         Ok(Self { proof: Proof(proof, incarnation), routes, moves, tls, lines })
     }
 
@@ -256,7 +257,8 @@ fn connect_for(class: TrafficClass, address: &str, tls: Option<PeerTls>) -> Resu
         .initial_connection_window_size(connection_window);
     let address = address.to_owned();
     Ok(endpoint.connect_with_connector_lazy(tower::service_fn(move |_: Uri| {
-        let (address, tls) = (address.clone(), tls.clone());
+        let address = address.clone();
+        let tls = tls.clone();
         async move {
             let connecting = tokio::time::timeout(CONNECT_WITHIN, TcpStream::connect(&address));
             let stream = connecting

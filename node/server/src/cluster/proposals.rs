@@ -47,7 +47,8 @@ pub struct Forwarder {
 impl Forwarder {
     /// Creates a forwarder that makes its calls on the current runtime.
     pub fn new(peers: SharedPeers) -> Arc<Self> {
-        let (calls, runtime) = (Semaphore::new(MAX_CALLS), Handle::current());
+        let calls = Semaphore::new(MAX_CALLS);
+        let runtime = Handle::current();
         Arc::new(Self { peers, waiting: Mutex::default(), calls, runtime })
     }
 

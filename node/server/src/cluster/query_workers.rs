@@ -136,7 +136,8 @@ impl Peers for ClusterWorkers {
         let send = |node: NodeRecord| {
             let can_answer = node.state != NodeState::Dead;
             let address = self.log.address_of(node.id.0).filter(|_| can_answer);
-            let (peers, body) = (Arc::clone(&self.peers), body.clone());
+            let peers = Arc::clone(&self.peers);
+            let body = body.clone();
             let call = self.network.spawn(async move {
                 let mut client = peers.to(&address.ok_or_else(unavailable)?)?;
                 within(ACTIVITY_TIMEOUT, client.activity(ActivityMessage { body }))

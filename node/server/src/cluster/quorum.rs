@@ -56,7 +56,8 @@ pub async fn release_vote(services: &Services, links: &Links) {
 }
 
 async fn drain(services: &Services, links: &Links) -> Result<(), Error> {
-    let (catalog, node) = (&services.catalog, services.node);
+    let catalog = &services.catalog;
+    let node = services.node;
     let members = catalog.view().members()?;
     if !is_leaving_for_good(node.0, &members, links) {
         return Ok(());
@@ -73,7 +74,8 @@ async fn drain(services: &Services, links: &Links) -> Result<(), Error> {
 
 /// Other nodes keep their votes, so that any majority can restart a cluster that was shut down.
 fn is_leaving_for_good(me: u64, members: &[NodeRecord], links: &Links) -> bool {
-    let (voters, mut others) = (links.members.voters(), in_state(members, NodeState::Active));
+    let voters = links.members.voters();
+    let mut others = in_state(members, NodeState::Active);
     others.remove(&me);
     if !voters.contains(&me) || others.is_empty() || links.here.leader_id().is_none() {
         return false;

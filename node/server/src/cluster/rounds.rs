@@ -49,7 +49,8 @@ mod tests {
 
     #[test]
     fn callers_that_arrive_during_a_round_share_the_next() {
-        let (rounds, (finish, finished)) = (Rounds::default(), oneshot::channel());
+        let rounds = Rounds::default();
+        let (finish, finished) = oneshot::channel();
         let mut first = Box::pin(rounds.join(|| finished.map(Result::unwrap)));
         let mut second = Box::pin(rounds.join(|| ready(2)));
         let mut third = Box::pin(rounds.join(|| ready(3)));

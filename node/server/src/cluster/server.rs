@@ -98,7 +98,8 @@ impl PeerService {
         tls: Option<PeerTls>,
         stop: CancellationToken,
     ) -> tokio::task::JoinHandle<()> {
-        let (keys, incarnation) = (Arc::clone(&self.keys), self.incarnation.clone());
+        let keys = Arc::clone(&self.keys);
+        let incarnation = self.incarnation.clone();
         let checked =
             move |request: Request<()>| check(&keys, &incarnation, &request).map(|()| request);
         let worker = InterceptedService::new(self.worker.clone(), checked.clone());
@@ -213,8 +214,9 @@ impl Peer for PeerService {
             pb::BeatAnswer { heard, leader, leader_address, clock: now_us(), ..Default::default() };
         if heard {
             let beat_request = request.into_inner();
-            let (node, state, roll) =
-                (beat_request.node, self.catalog.store(), self.members.roll());
+            let node = beat_request.node;
+            let state = self.catalog.store();
+            let roll = self.members.roll();
             let agrees =
                 state.digest_at(beat_request.catalog_at).map(|sum| sum == beat_request.catalog_sum);
             match self.beats.record_beat(beat_request, &roll, agrees) {

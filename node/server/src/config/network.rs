@@ -26,7 +26,8 @@ impl Setting for BTreeMap<String, Vec<HostRule>> {
                     .try_for_each(|entry| add(tenant, entry))?;
             }
         } else {
-            let (items, mut last) = (Vec::<String>::from_value(v)?, None);
+            let items = Vec::<String>::from_value(v)?;
+            let mut last = None;
             for item in &items {
                 let pair = item.split_once('=').or(last.zip(Some(item.as_str())));
                 let (tenant, entry) = pair.ok_or_else(|| format!("{item:?} is not TENANT=HOST"))?;
@@ -67,7 +68,8 @@ impl Config {
 
     /// Combines the `network` section with the environment's proxy variables.
     pub fn outbound(&self) -> Result<Outbound, Error> {
-        let (own, environment) = (&self.network, Outbound::from_env());
+        let own = &self.network;
+        let environment = Outbound::from_env();
         let proxy = parse_proxy(own.proxy.expose());
         Ok(Outbound {
             http_proxy: proxy.clone().or(environment.http_proxy),

@@ -267,7 +267,8 @@ fn per_node_sections_apply_and_are_all_checked() {
         })
         .unwrap()
     };
-    let (one, two) = (of("1"), of("2"));
+    let one = of("1");
+    let two = of("2");
     assert_eq!((one.admin.listen.port(), one.node.zone), (7401, None));
     assert_eq!((two.admin.listen.port(), two.node.zone.as_deref()), (8401, Some("b")));
     assert_eq!(two.storage_url(), "file:///srv/lake");

@@ -172,7 +172,8 @@ fn sources(c: &Config, fault: &mut dyn FnMut(&str, String)) {
 }
 
 fn catalogs(c: &Config, fault: &mut dyn FnMut(&str, String)) {
-    let (glue, rest) = (&c.glue, &c.iceberg_rest);
+    let glue = &c.glue;
+    let rest = &c.iceberg_rest;
     let is_http = |url: &String| {
         reqwest::Url::parse(url).is_ok_and(|url| matches!(url.scheme(), "http" | "https"))
     };
@@ -304,7 +305,8 @@ fn sizes(c: &Config, fault: &mut dyn FnMut(&str, String)) {
             fault(key, format!("{is} is too small; the minimum is {least}"));
         }
     }
-    let (tenant, node) = (c.flight.query_memory_bytes, c.flight.node_query_memory_bytes);
+    let tenant = c.flight.query_memory_bytes;
+    let node = c.flight.node_query_memory_bytes;
     if node.0 != 0 && node < tenant {
         fault(
             "flight.node_query_memory_bytes",

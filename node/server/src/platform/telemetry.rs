@@ -92,7 +92,8 @@ fn recorder(idle: Duration) -> Result<PrometheusRecorder, Error> {
     }
     let recorder = builder.build_recorder();
     for m in METRICS {
-        let (name, help) = (m.name.into(), SharedString::from(m.help.trim()));
+        let name = m.name.into();
+        let help = SharedString::from(m.help.trim());
         match m.kind {
             Kind::Counter => recorder.describe_counter(name, None, help),
             Kind::Gauge => recorder.describe_gauge(name, None, help),

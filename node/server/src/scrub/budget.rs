@@ -17,7 +17,8 @@ pub(super) struct Budget {
 
 impl Budget {
     pub fn of(settings: &ScrubSection) -> Self {
-        let (requests, bytes) = (settings.requests_per_second, settings.bytes_per_second.0);
+        let requests = settings.requests_per_second;
+        let bytes = settings.bytes_per_second.0;
         Self { per_second: Traffic { requests, bytes }, ..Self::default() }
     }
 

@@ -67,7 +67,8 @@ pub(super) async fn run(
         Pass { services, budget, progress, findings: Vec::new(), saved_at: Instant::now() };
     without_suspects(Box::pin(pass.visit_owner())).await?;
     for tenant in later {
-        (pass.progress.tenant, pass.progress.after) = (Some(tenant), String::new());
+        pass.progress.tenant = Some(tenant);
+        pass.progress.after = String::new();
         without_suspects(Box::pin(pass.visit_owner())).await?;
     }
     pass.save(true).await?;
@@ -137,7 +138,8 @@ impl Pass<'_> {
     async fn list(&mut self) -> Result<BTreeMap<String, Option<u64>>, Error> {
         let mut sizes = BTreeMap::new();
         for root in self.progress.tenant.map_or(vec!["_lakewright".to_owned()], tenant_roots) {
-            let (mut objects, mut count) = (self.services.store.list(&root), 0_u64);
+            let mut objects = self.services.store.list(&root);
+            let mut count = 0_u64;
             self.budget.pay_page().await;
             while let Some(object) = objects.try_next().await? {
                 sizes.insert(object.location.to_string(), Some(object.size));
@@ -156,7 +158,8 @@ impl Pass<'_> {
         reference: Option<&Reference>,
         listed: Option<u64>,
     ) -> Result<Option<Fault>, Error> {
-        let (services, budget) = (self.services, &mut self.budget);
+        let services = self.services;
+        let budget = &mut self.budget;
         let store = &services.store;
         let size = match reference {
             None | Some(Reference::Name) => None,
@@ -229,7 +232,8 @@ impl Pass<'_> {
     }
 
     async fn save(&mut self, is_complete: bool) -> Result<(), Error> {
-        let (store, progress) = (&self.services.store, &mut self.progress);
+        let store = &self.services.store;
+        let progress = &mut self.progress;
         let State { current, last } = State::read(store).await?;
         if current.as_ref().or(last.as_ref()).is_some_and(|pass| pass.runner != progress.runner) {
             let why =
@@ -239,7 +243,8 @@ impl Pass<'_> {
         let spent = std::mem::take(&mut self.budget.spent);
         progress.requests += spent.requests;
         progress.bytes += spent.bytes;
-        (progress.updated_at, self.saved_at) = (cluster_us(), Instant::now());
+        progress.updated_at = cluster_us();
+        self.saved_at = Instant::now();
         let state = match is_complete {
             true => State { current: None, last: Some(progress.clone()) },
             false => State { current: Some(progress.clone()), last },

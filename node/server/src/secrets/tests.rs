@@ -100,8 +100,8 @@ fn every_changed_byte_is_noticed() {
 #[test]
 fn encryption_is_randomized_and_debug_output_is_redacted() {
     let ring = ring(1);
-    let (a, b) =
-        (ring.seal(field("f", 1), b"value").unwrap(), ring.seal(field("f", 1), b"value").unwrap());
+    let a = ring.seal(field("f", 1), b"value").unwrap();
+    let b = ring.seal(field("f", 1), b"value").unwrap();
     assert_ne!(a, b);
     let opened = ring.open(field("f", 1), &a).unwrap();
     assert_eq!(format!("{opened:?}"), "SecretBytes(***)");

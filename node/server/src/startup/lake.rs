@@ -41,7 +41,9 @@ pub async fn refuse_taken(config: &Config) -> Result<(), Error> {
     let Some(found) = ClusterMarker::find(&store_config(config)).await.map_err(Error::from)? else {
         return Ok(());
     };
-    let (id, data, lake) = (config.node.id, config.node.data_dir.display(), config.storage_url());
+    let id = config.node.id;
+    let data = config.node.data_dir.display();
+    let lake = config.storage_url();
     let message = format!(
         "{lake} belongs to cluster {}, but {data} is empty. If node {id} was a member, its \
          disk may be missing; mount it at {data} and restart. If that disk is lost, join with \
@@ -65,7 +67,8 @@ pub async fn open(
     cluster: &ClusterRecord,
     first_start: bool,
 ) -> Result<Store, Error> {
-    let (settings, data) = (store_config(config), &config.node.data_dir);
+    let settings = store_config(config);
+    let data = &config.node.data_dir;
     let marker = ClusterMarker::new(cluster.id, u64::from(cluster.incarnation));
     let founds = founding(data).exists();
     let open = || async {

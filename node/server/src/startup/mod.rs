@@ -136,7 +136,8 @@ pub async fn start(
         .map_err(|e| startup_error("starting the actors", e))?;
     loops::start(&config, &services)?;
     if config.has_join_secret() {
-        let (members, after) = (links.members.clone(), config.cluster.remove_dead_after);
+        let members = links.members.clone();
+        let after = config.cluster.remove_dead_after;
         loops::spawn_loop(&services, "members", move |services| {
             automatic::maintain(services, members.clone(), after)
         });

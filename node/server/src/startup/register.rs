@@ -21,7 +21,8 @@ pub async fn register(
     admin: SocketAddr,
     flight: SocketAddr,
 ) -> Result<(), Error> {
-    let (config, links) = (&parts.config, &parts.links);
+    let config = &parts.config;
+    let links = &parts.links;
     let id = NodeId(config.node.id);
     let known = parts.services.catalog.view().get::<Nodes>(&id).map_err(Error::from)?;
     let node = NodeRecord {

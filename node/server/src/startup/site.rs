@@ -32,7 +32,8 @@ enum Relation {
 }
 
 async fn relate(state: &CatalogStore, own: &OwnStore) -> Result<Relation, Error> {
-    let (here, known) = (own.place()?, state.view().site()?.places);
+    let here = own.place()?;
+    let known = state.view().site()?.places;
     if known.is_empty() {
         return relate_by_publications(state, own, &here).await;
     }
@@ -141,7 +142,8 @@ async fn refuse_outdated(
         missing.extend((!has(store, &key).await?).then_some(key));
     }
     // A lake inside the data directory was copied with it, so there is no newer one to return to.
-    let (node, index) = (NodeId(config.node.id), raft.initial_hard_state().last_index);
+    let node = NodeId(config.node.id);
+    let index = raft.initial_hard_state().last_index;
     if missing.is_empty()
         && config.storage.url.is_some()
         && witness::is_behind(store, node, index).await?
@@ -217,7 +219,8 @@ pub async fn record_restore(
     is_copy: bool,
     choice: Option<SiteCommand>,
 ) -> Result<(), Error> {
-    let (catalog, here) = (&services.catalog, OwnStore::new(store_config(config)).place()?);
+    let catalog = &services.catalog;
+    let here = OwnStore::new(store_config(config)).place()?;
     if is_copy {
         open_copy(config, catalog, &services.store, vec![here]).await?;
     } else {

@@ -167,10 +167,8 @@ mod tests {
         assert!(made(Duration::ZERO).err().unwrap().contains("no number"));
 
         std::fs::write(&file, "1").unwrap();
-        let (eager, lazy) = (
-            Arc::new(made(Duration::ZERO).unwrap()),
-            Arc::new(made(Duration::from_secs(3_600)).unwrap()),
-        );
+        let eager = Arc::new(made(Duration::ZERO).unwrap());
+        let lazy = Arc::new(made(Duration::from_secs(3_600)).unwrap());
         assert_eq!(eager.reload_if_changed(), ReloadOutcome::Unchanged);
         std::fs::write(&file, "2").unwrap();
         assert_eq!((*eager.current().await, *lazy.current().await), (2, 1));

@@ -67,7 +67,8 @@ impl ClientTls {
             ServerIdentity::from_pem,
         )
         .map_err(|why| {
-            let (cert, key) = (cert.display(), key.display());
+            let cert = cert.display();
+            let key = key.display();
             let next = "provide a PEM certificate chain and its matching private key";
             Error::new(
                 ErrorCode::InvalidArgument,

@@ -104,7 +104,8 @@ async fn renewed_certificate_is_used_for_new_connections() {
         }
     });
 
-    let (cert, key) = (at("node-2.pem"), at("node-2.key"));
+    let cert = at("node-2.pem");
+    let key = at("node-2.key");
     let me = Some((cert.as_path(), key.as_path()));
     connect_to_node(address, &authority, 1, me).await.unwrap();
     assert!(

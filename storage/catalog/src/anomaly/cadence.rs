@@ -47,14 +47,16 @@ fn detect(history: &History, records: u64, now: i64) -> Option<Finding> {
         return None;
     }
     let last = history.receipts.last()?;
-    let (polls, waited) = (history.runs - last.run, (now - last.at).max(0) as u64);
+    let polls = history.runs - last.run;
+    let waited = (now - last.at).max(0) as u64;
     if records == 0 {
         // Extra runs by hand, or a pause of the connector, exceed only one of the limits.
         let is_overdue = !last.is_next_overdue
             && runs.are_exceeded_by(polls)
             && time.are_exceeded_by(waited)
             && !is_weekly_pause(&history.receipts, time.usual as i64, now);
-        let (waited, usual) = (waited / HOUR_US, (time.usual + HOUR_US / 2) / HOUR_US);
+        let waited = waited / HOUR_US;
+        let usual = (time.usual + HOUR_US / 2) / HOUR_US;
         let text = format!(
             "no records in {polls} runs ({waited} h); deliveries came every {} runs ({usual} h)",
             runs.usual
@@ -64,7 +66,9 @@ fn detect(history: &History, records: u64, now: i64) -> Option<Finding> {
     let mut sizes: Vec<u64> = history.receipts.iter().map(|own| own.records).collect();
     sizes.sort_unstable();
     // Small deliveries that recur are expected. A single one is not.
-    let (count, small, usual) = (sizes.len(), sizes[1], median(sizes));
+    let count = sizes.len();
+    let small = sizes[1];
+    let usual = median(sizes);
     let limit = (usual / 2).min(small - small / 4).min(usual.saturating_sub(VOLUME_FLOOR));
     let text = format!("{records} records; the last {count} deliveries had a median of {usual}");
     (polls > 1 && records < limit).then_some(Finding { kind: "anomaly_volume", text })
@@ -72,7 +76,8 @@ fn detect(history: &History, records: u64, now: i64) -> Option<Finding> {
 
 /// Checks a run that has not yet been counted in the history, and records its delivery.
 pub(super) fn observe(history: &mut History, records: u64, now: i64) -> Option<Finding> {
-    let (found, run) = (detect(history, records, now), history.runs);
+    let found = detect(history, records, now);
+    let run = history.runs;
     let mut receipt = Receipt { run, at: now, records, is_next_overdue: false };
     match history.receipts.last_mut() {
         Some(last) if records == 0 => last.is_next_overdue |= found.is_some(),

@@ -120,7 +120,8 @@ fn volume_of(history: &History, volume: u64) -> Option<Finding> {
 }
 
 fn rejects_of(history: &History, checked: &EntityCounts) -> Option<Finding> {
-    let (rejected, total) = (checked.rejected, checked.total());
+    let rejected = checked.rejected;
+    let total = checked.total();
     let text = match expected_range(&history.rejects, SHARE_FLOOR) {
         Some(expected) => {
             let share = share(rejected, total).filter(|s| *s > expected.high)?;

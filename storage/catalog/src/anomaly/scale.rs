@@ -8,7 +8,8 @@ const FLOOR: u64 = 37;
 
 /// Returns the approximate factor for a difference of logarithms.
 fn factor(distance: u64) -> u64 {
-    let (doublings, rest) = (distance / Magnitude::DOUBLING, distance % Magnitude::DOUBLING);
+    let doublings = distance / Magnitude::DOUBLING;
+    let rest = distance % Magnitude::DOUBLING;
     ((Magnitude::DOUBLING + rest) << doublings.min(56)) / Magnitude::DOUBLING
 }
 
@@ -17,7 +18,8 @@ pub(super) fn observe(history: &mut History, profile: &EntityProfile) -> Option<
     let mut found = Vec::new();
     for (column, own) in profile.magnitudes.iter().filter(|(_, own)| own.count >= MIN_ROWS) {
         let last = history.magnitudes.entry(column.clone()).or_default();
-        let (mean, usual) = (own.sum / own.count, median(last.clone()));
+        let mean = own.sum / own.count;
+        let usual = median(last.clone());
         let spread = median(last.iter().map(|old| old.abs_diff(usual)).collect());
         let distance = mean.abs_diff(usual);
         if last.len() >= MIN_RUNS && distance > FLOOR.max(6 * spread) {

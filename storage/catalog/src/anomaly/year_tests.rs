@@ -34,7 +34,8 @@ fn poll(history: &mut History, hour: u64, amounts: &[f64]) -> Vec<&'static str> 
 fn count(has_weekends: bool) -> [[u32; 3]; 3] {
     let mut counts = [[0; 3]; 3];
     for seed in 0..FEEDS {
-        let (mut random, mut history) = (Random(seed), History::default());
+        let mut random = Random(seed);
+        let mut history = History::default();
         for day in 0..365u64 {
             let is_due = has_weekends || day % 7 < 5;
             let fault = (is_due && day >= 20 && day % 10 == 0).then_some(day / 10 % 3);
@@ -57,7 +58,8 @@ fn count(has_weekends: bool) -> [[u32; 3]; 3] {
                 })
                 .collect();
             for ((at, kind), [faults, misses, false_alarms]) in (0..).zip(KINDS).zip(&mut counts) {
-                let (is_fault, is_raised) = (fault == Some(at), raised.contains(&kind));
+                let is_fault = fault == Some(at);
+                let is_raised = raised.contains(&kind);
                 *faults += u32::from(is_fault);
                 *misses += u32::from(is_fault && !is_raised);
                 *false_alarms += u32::from(!is_fault && is_raised);
@@ -76,7 +78,8 @@ fn misses_and_false_alarms_are_as_documented() {
 
 #[test]
 fn changes_at_random_times_are_rarely_reported_as_missing() {
-    let (mut random, mut history) = (Random(1), History::default());
+    let mut random = Random(1);
+    let mut history = History::default();
     let raised = (0..365 * 24).flat_map(|hour| {
         poll(&mut history, hour, if random.uniform() < 0.05 { &[1.0] } else { &[] })
     });

@@ -31,8 +31,11 @@ fn columns(amount: DataType, more: bool) -> Schema {
 }
 
 fn footer(tenant: TenantId, file: FileId) -> Footer {
-    let (owner, span) = (Owner::Bucket(0), Span::Versions { first: 5, last: 9 });
-    let (cluster, table, epoch) = (ClusterId::generate(), TableId::generate(), ShardEpoch(1));
+    let owner = Owner::Bucket(0);
+    let span = Span::Versions { first: 5, last: 9 };
+    let cluster = ClusterId::generate();
+    let table = TableId::generate();
+    let epoch = ShardEpoch(1);
     Footer {
         cluster,
         incarnation: 1,
@@ -83,7 +86,8 @@ fn times(n: i64) -> ArrayRef {
 
 #[tokio::test]
 async fn repacking_converts_old_files_to_the_current_schema() {
-    let (store, tenant) = (Store::over(Arc::new(InMemory::new()), "memory"), TenantId::generate());
+    let store = Store::over(Arc::new(InMemory::new()), "memory");
+    let tenant = TenantId::generate();
     let old = file(
         &store,
         tenant,

@@ -43,7 +43,8 @@ pub(super) fn forget(tx: &mut Tx<'_>, tenant: TenantId, run: RunId) -> Result<()
 
 /// Checks a run that is being finalized.
 pub(super) fn compare(tx: &mut Tx<'_>, run: &Run) -> Result<(), ApplyError> {
-    let (tenant, connector) = (run.tenant_id, run.connector_id);
+    let tenant = run.tenant_id;
+    let connector = run.connector_id;
     let profiles = tx.scan::<RunProfiles>(&(tenant, run.id))?;
     forget(tx, tenant, run.id)?;
     if !is_compared(run) {

@@ -53,7 +53,8 @@ pub(super) fn record(
         changes,
     };
     // Every command has a unique timestamp.
-    let (of, at) = (tenant.unwrap_or(TenantId(Uuid::nil())), tx.now as u64);
+    let of = tenant.unwrap_or(TenantId(Uuid::nil()));
+    let at = tx.now as u64;
     tx.put::<Audit>(&at, &entry)?;
     tx.put::<AuditOf>(&(of, at), &())?;
     // The level is unknown until the first node has registered.
@@ -81,7 +82,8 @@ pub(super) fn record(
 /// Adds a tenant's oldest uncounted entries to its daily counts.
 fn count_days(tx: &mut Tx<'_>, tenant: TenantId, newest: &AuditEntry) -> Result<()> {
     let mut tally = tx.get::<AuditTallies>(&tenant)?.unwrap_or_default();
-    let (from, to) = ((tenant, tally.next), (tenant, u64::MAX));
+    let from = (tenant, tally.next);
+    let to = (tenant, u64::MAX);
     for ((_, at), ()) in tx.between::<AuditOf>(&from, &to, COUNT_BATCH)? {
         tally.next = at + 1;
         let Some(entry) = tx.get::<Audit>(&at)? else { continue };

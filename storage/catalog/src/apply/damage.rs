@@ -31,7 +31,8 @@ pub(super) fn apply(tx: &mut Tx<'_>, command: &DamageCommand) -> Result<Reply, A
         }
         DamageCommand::Lose(key, why) => {
             if let Some(mut damage) = tx.get::<Damages>(key)?.filter(|of| of.loss.is_none()) {
-                (damage.loss, damage.is_accepted) = (Some(why.clone()), false);
+                damage.loss = Some(why.clone());
+                damage.is_accepted = false;
                 tx.put::<Damages>(key, &damage)?;
                 announce(tx, &damage)?;
             }
@@ -175,7 +176,8 @@ fn end_loss(tx: &mut Tx<'_>, damage: &Damage) -> Done {
 /// Records that a table has changed without complete change rows, so its readers start over.
 fn break_history(tx: &mut Tx<'_>, table: &Table) -> Done {
     for (key, mut bucket) in tx.scan::<Buckets>(&table.id)? {
-        (bucket.history_from, bucket.rewritten_at) = (Some(tx.now), Some(tx.now));
+        bucket.history_from = Some(tx.now);
+        bucket.rewritten_at = Some(tx.now);
         tx.put::<Buckets>(&key, &bucket)?;
     }
     refresh_lookups_of(tx, table)
@@ -221,7 +223,8 @@ fn reindex(
 }
 
 fn replace(tx: &mut Tx<'_>, c: &CommitRebuild, is_exact: bool) -> Done {
-    let (mut table, key) = (table_by_id(tx, c.table)?, (c.table, c.bucket));
+    let mut table = table_by_id(tx, c.table)?;
+    let key = (c.table, c.bucket);
     let mut state =
         tx.need::<Buckets>(&key, || format!("bucket {} of {}", c.bucket, table.name))?;
     fence(&state, &table, c.bucket, c.epoch)?;
@@ -235,7 +238,9 @@ fn replace(tx: &mut Tx<'_>, c: &CommitRebuild, is_exact: bool) -> Done {
     stages::swap_files(tx, &mut table, &state, c)?;
     stages::discard_stages(tx, c.table)?;
     // The update time stays, because no data has arrived.
-    (table.rows, table.version, state.live_rows) = (live_rows, tx.version, live_rows);
+    table.rows = live_rows;
+    table.version = tx.version;
+    state.live_rows = live_rows;
     // A running rebuild refers to the old files.
     if let Some(rebuild) = &mut table.pending_rebuild {
         rebuild.requested_at = tx.now;

@@ -66,7 +66,8 @@ fn sharing(tx: &Tx<'_>, table: &Table, build: &GoldBuild) -> Result<Vec<GoldBuil
     if build.stored_on() >= build.date {
         return Ok(Vec::new());
     }
-    let (first, last) = ((table.id, build.stored_on()), (table.id, build.date - 1));
+    let first = (table.id, build.stored_on());
+    let last = (table.id, build.date - 1);
     Ok(tx.between::<GoldBuilds>(&first, &last, usize::MAX)?.into_iter().map(|(_, b)| b).collect())
 }
 
@@ -104,7 +105,8 @@ pub(super) fn detach(
     tenant: TenantId,
     c: &ReplaceDay,
 ) -> Result<Reply, ApplyError> {
-    let (mut table, key) = (table_by_id(tx, c.table)?, (c.table, c.build.date));
+    let mut table = table_by_id(tx, c.table)?;
+    let key = (c.table, c.build.date);
     let is_current = table.tenant_id == tenant
         && c.build.is_shared()
         && !c.build.files.is_empty()

@@ -22,7 +22,8 @@ pub(super) fn replace_runs(
 ) -> Result<(), ApplyError> {
     for run in added {
         check_object(tx, table, &run.path)?;
-        let (key, path) = ((table.id, bucket, run.id), &run.path);
+        let key = (table.id, bucket, run.id);
+        let path = &run.path;
         if tx.has::<IndexRuns>(&key)? {
             let why = format!("index run {path} is in the table already");
             return refuse(ErrorCode::Conflict, why);

@@ -38,6 +38,7 @@ fn pin_backup(tx: &mut Tx<'_>, backup: FileId, version: Option<u64>) -> Result<(
             tx.remove::<BackupPins>(&id);
         }
     }
-    let (is_exact, version) = (version.is_some(), version.unwrap_or(tx.version));
+    let is_exact = version.is_some();
+    let version = version.unwrap_or(tx.version);
     Ok(tx.put::<BackupPins>(&backup, &BackupPin { version, is_exact, at: tx.now })?)
 }

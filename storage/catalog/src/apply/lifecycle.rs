@@ -132,7 +132,8 @@ fn files(
     before: i64,
 ) -> Result<u64, ApplyError> {
     require(table.is_append_only())?;
-    let (mut version, mut span) = (0, None);
+    let mut version = 0;
+    let mut span = None;
     for id in ids {
         let entry = remove_file(tx, table, 0, *id)?;
         // A fast clock may have dated the rows, and its repair corrects only the file's time.

@@ -79,7 +79,8 @@ pub(super) fn set_state(tx: &mut Tx<'_>, id: NodeId, state: NodeState) -> Done {
     }
     if node.state != state {
         node.was_draining = state == NodeState::Dead && node.state == NodeState::Draining;
-        (node.state, node.since) = (state, tx.now);
+        node.state = state;
+        node.since = tx.now;
         tx.put::<Nodes>(&id, &node)?;
     }
     // Removing the last older node also completes an upgrade.
@@ -127,13 +128,15 @@ pub(super) fn assign(
         let Some(mut shard) = tx.get::<Shards>(id)? else { continue };
         shard.assigned = Some(*node);
         if shard.owner.is_some_and(|owner| owner != *node) {
-            (shard.owner, shard.epoch) = (None, next_epoch(tx)?);
+            shard.owner = None;
+            shard.epoch = next_epoch(tx)?;
         }
         tx.put::<Shards>(id, &shard)?;
         touch_tenant(tx, shard.tenant_id)?;
     }
     // One command swaps a table and its children, under the locks of one node.
-    let (is_joint, mut known) = (tx.supports(Feature::ChildSwaps)?, BTreeMap::new());
+    let is_joint = tx.supports(Feature::ChildSwaps)?;
+    let mut known = BTreeMap::new();
     for (table, number, node) in buckets {
         require_active(tx, *node)?;
         if !tx.has::<Buckets>(&(*table, *number))? {
@@ -149,7 +152,8 @@ pub(super) fn assign(
             let Some(mut bucket) = tx.get::<Buckets>(&key)? else { continue };
             bucket.assigned = Some(*node);
             if bucket.owner.is_some_and(|owner| owner != *node) {
-                (bucket.owner, bucket.epoch) = (None, next_epoch(tx)?);
+                bucket.owner = None;
+                bucket.epoch = next_epoch(tx)?;
             }
             tx.put::<Buckets>(&key, &bucket)?;
         }

@@ -93,7 +93,8 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &OperationCommand) -> Result<Reply, Appl
 }
 
 fn advance(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> Done {
-    let (is_failing, is_revising) = (open.failure.is_some(), open.revision.is_some());
+    let is_failing = open.failure.is_some();
+    let is_revising = open.revision.is_some();
     let operation = &mut open.operation;
     match &c.step {
         Step::Fail(_) if is_failing => {}
@@ -144,7 +145,8 @@ fn advance(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> D
             let table = table(tx, c)?;
             check_pack(c, Some(&table), operation.pack_before.as_ref())?;
             tx.need::<Packs>(hash, || format!("pack {hash}"))?;
-            (operation.kind, operation.pack_after) = (OperationKind::Replace, Some(hash.clone()));
+            operation.kind = OperationKind::Replace;
+            operation.pack_after = Some(hash.clone());
             if let Some(connector) = tx.get::<Connectors>(&(c.tenant, *connector))? {
                 operation.boundary = scope_records(tx, &table, &connector)?;
             }

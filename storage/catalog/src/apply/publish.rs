@@ -14,7 +14,9 @@ use crate::state::view::Read;
 const HOUR_US: i64 = 3_600 * 1_000_000;
 
 pub(super) fn apply(tx: &mut Tx<'_>, c: &PublishCommand) -> Result<Reply, ApplyError> {
-    let (key, tenant, shown) = (c.name.key(), c.name.tenant_id, c.name.qualified());
+    let key = c.name.key();
+    let tenant = c.name.tenant_id;
+    let shown = c.name.qualified();
     let mut p = match tx.get::<Publications>(&key)? {
         Some(p) if (p.table, p.revision) == (c.table, c.revision) => p,
         None if c.revision == 0 => create(tx, c)?,
@@ -37,14 +39,16 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &PublishCommand) -> Result<Reply, ApplyE
             }
             p.revision = tx.version;
             if *purge {
-                (p.announced, p.released) = (None, Vec::new());
+                p.announced = None;
+                p.released = Vec::new();
             }
         }
         PublishStep::Acknowledge(mirror) => {
             let Some(IcebergMetadata { snapshot, oldest, .. }) = p.current else {
                 return refuse(ErrorCode::Conflict, format!("{shown} is not published"));
             };
-            let (revision, mirror) = (p.revision, mirror.clone());
+            let revision = p.revision;
+            let mirror = mirror.clone();
             let previous = p.announced.replace(Announcement { revision, mirror, snapshot, oldest });
             release(&mut p, previous.map(|previous| previous.snapshot), tx.now);
             p.failure = None;
@@ -59,7 +63,9 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &PublishCommand) -> Result<Reply, ApplyE
         }
         PublishStep::Cleaned(version) => p.cleaned = *version,
         PublishStep::Withdraw(alert) => {
-            (p.current, p.announced, p.released) = (None, None, Vec::new());
+            p.current = None;
+            p.announced = None;
+            p.released = Vec::new();
             p.revision = tx.version;
             raised = alert.clone().map(|text| Alert::new(tenant, "publish_withdrawn", shown, text));
         }

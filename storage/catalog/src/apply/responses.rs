@@ -74,7 +74,9 @@ impl Slot {
         envelope: &Envelope,
         result: &CommandResult,
     ) -> Result<Vec<u8>> {
-        let (id, at, reply) = (envelope.id, tx.now, encode_value(result)?);
+        let id = envelope.id;
+        let at = tx.now;
+        let reply = encode_value(result)?;
         match self {
             Self::Day(content_hash) => {
                 let made = (envelope.request.is_some() && result.is_ok())
@@ -103,7 +105,8 @@ pub(super) fn expire(tx: &mut Tx<'_>) -> Result<()> {
 
 fn expire_recent(tx: &mut Tx<'_>) -> Result<()> {
     let mut from = (0, CommandId(uuid::Uuid::nil()));
-    let (last, mut expired) = ((u64::MAX, CommandId(uuid::Uuid::max())), None);
+    let last = (u64::MAX, CommandId(uuid::Uuid::max()));
+    let mut expired = None;
     for _ in 0..FORGET_PER_ENTRY {
         let Some((key, answer)) = tx.between::<RecentAnswers>(&from, &last, 1)?.pop() else {
             break;
@@ -113,7 +116,8 @@ fn expire_recent(tx: &mut Tx<'_>) -> Result<()> {
             break;
         }
         tx.remove::<RecentAnswers>(&key);
-        (from, expired) = (key, Some(key.0));
+        from = key;
+        expired = Some(key.0);
     }
     if expired.is_none() {
         return Ok(());

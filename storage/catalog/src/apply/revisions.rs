@@ -38,8 +38,8 @@ fn check(
     let is_export = delivery.transpose()?.flatten().is_some_and(|of| of.is_staged);
     let mut is_guarded = !open.is_staged() && !is_export;
     if let Some(spec) = revision.tables.iter().find(|spec| spec.name == table.name) {
-        let (old, new) =
-            (columns(&table.name, &table.schema_ipc)?, columns(&spec.name, &spec.schema_ipc)?);
+        let old = columns(&table.name, &table.schema_ipc)?;
+        let new = columns(&spec.name, &spec.schema_ipc)?;
         is_guarded |= !preserves(&old, &new);
     }
     if is_guarded && open.failure.is_none() {
@@ -172,7 +172,8 @@ pub(super) fn swap(
     } else {
         count_export(tx, &table, &revision, effect)?;
     }
-    (open.operation, open.effect) = (revision.operation, Some(effect));
+    open.operation = revision.operation;
+    open.effect = Some(effect);
     Ok(())
 }
 
@@ -184,9 +185,10 @@ pub(super) fn replace_columns(
     spec: &TableSpec,
     since: i64,
 ) -> Done {
-    let (old, new) =
-        (columns(&table.name, &table.schema_ipc)?, columns(&spec.name, &spec.schema_ipc)?);
-    let (mut unknown, mut has_added) = (Vec::new(), false);
+    let old = columns(&table.name, &table.schema_ipc)?;
+    let new = columns(&spec.name, &spec.schema_ipc)?;
+    let mut unknown = Vec::new();
+    let mut has_added = false;
     for field in new.fields() {
         let was = source_of(&old, &new, field).map(|at| old.field(at));
         has_added |= was.is_none();

@@ -58,7 +58,8 @@ enum Pass {
 fn visit(tx: &mut Tx<'_>, times: &mut Times, pass: Pass) -> Result<()> {
     for space in SPACES.iter() {
         let Some(map) = &space.times else { continue };
-        let (mut from, mut changed) = (vec![space.prefix], Vec::new());
+        let mut from = vec![space.prefix];
+        let mut changed = Vec::new();
         loop {
             let page = tx.raw_range(&from, &[space.prefix + 1], PAGE)?;
             let Some((last, _)) = page.last() else { break };

@@ -113,7 +113,8 @@ fn appended(tx: &mut Tx<'_>, c: &RewriteAppended) -> Done {
 }
 
 pub(super) fn silver(tx: &mut Tx<'_>, c: &RewriteSilver) -> Done {
-    let (mut table, key) = (table_by_id(tx, c.table)?, (c.table, c.bucket));
+    let mut table = table_by_id(tx, c.table)?;
+    let key = (c.table, c.bucket);
     let mut state = bucket(tx, key)?;
     fence(&state, &table, c.bucket, c.epoch)?;
     if table.version != c.version {

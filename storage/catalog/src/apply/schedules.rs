@@ -50,7 +50,8 @@ pub(super) fn advance(
             schedule.last_at = Some(due);
             schedule.next_at = *next_at;
             schedule.missed += missed;
-            (schedule.last_error, schedule.retry_at) = (None, 0);
+            schedule.last_error = None;
+            schedule.retry_at = 0;
         }
         Fired::Failed { error, retry_at } => {
             schedule.last_error = Some(error.clone());

@@ -39,7 +39,8 @@ pub(super) fn apply(tx: &mut Tx<'_>, command: &SiteCommand) -> Result<Reply, App
             end_alerts(tx, "the lake was declared moved; what the move paused has resumed")?;
         }
         SiteCommand::Cloned if site.is_undecided() => {
-            (site.origin, site.clone_id) = (None, site.copy);
+            site.origin = None;
+            site.clone_id = site.copy;
             site.paused.iter_mut().for_each(|paused| paused.is_cloned = true);
             end_alerts(tx, "the lake was declared a clone; see `lakewright cluster place`")?;
         }
@@ -136,7 +137,8 @@ pub(super) fn check_status(
     connector: &Connector,
     status: &ConnectorStatus,
 ) -> Result<(), ApplyError> {
-    let (mut site, own) = (current(tx)?, Integration::Connector(connector.tenant_id, connector.id));
+    let mut site = current(tx)?;
+    let own = Integration::Connector(connector.tenant_id, connector.id);
     let Some(paused) = site.paused.iter_mut().find(|paused| paused.integration == own) else {
         return Ok(());
     };

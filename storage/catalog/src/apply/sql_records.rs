@@ -43,12 +43,14 @@ pub(super) fn store(tx: &mut Tx<'_>, tenant: TenantId, change: &RecordChange) ->
 
 /// Gives an undeleted table a record, unless its tenant's tables are still in the pack of views.
 pub(super) fn put_back(tx: &mut Tx<'_>, deleted: &DeletedTable) -> Done {
-    let (table, tenant) = (&deleted.table, deleted.table.tenant_id);
+    let table = &deleted.table;
+    let tenant = deleted.table.tenant_id;
     let Some(own) = &deleted.sql else { return Ok(()) };
     if !tx.has::<TableRecordVersions>(&tenant)? {
         return Ok(());
     }
-    let (key, definition) = (table.name.clone(), own.definition.clone());
+    let key = table.name.clone();
+    let definition = own.definition.clone();
     let stored = vec![TableRecord { id: table.id, key, definition, version: 0 }];
     store(tx, tenant, &RecordChange { stored, redefines: true, ..RecordChange::default() })
 }

@@ -160,7 +160,8 @@ fn ban(tx: &mut Tx<'_>, tenant: TenantId, files: &[FileId]) -> Done {
 }
 
 fn replace_day(tx: &mut Tx<'_>, tenant: TenantId, c: &ReplaceDay) -> Done {
-    let (mut table, key) = (table_by_id(tx, c.table)?, (c.table, c.build.date));
+    let mut table = table_by_id(tx, c.table)?;
+    let key = (c.table, c.build.date);
     if table.tenant_id != tenant || tx.get::<GoldBuilds>(&key)?.as_ref() != Some(&c.build) {
         let why = format!("{}.{} was built concurrently", table.layer, table.name);
         return refuse(ErrorCode::Conflict, why);
@@ -176,7 +177,8 @@ fn replace_day(tx: &mut Tx<'_>, tenant: TenantId, c: &ReplaceDay) -> Done {
             file,
             FileRange::Watermark(super::mart_state::watermark(&build)),
         )?;
-        (build.files, build.rows) = (vec![file.id], file.rows);
+        build.files = vec![file.id];
+        build.rows = file.rows;
     }
     if let Some(refresh) = &mut build.refresh {
         // No later build may continue from these rows or recompute them.

@@ -52,8 +52,8 @@ pub(super) fn ensure_table(
             );
         }
         if table.schema_ipc != spec.schema_ipc {
-            let (old, new) =
-                (columns(&table.name, &table.schema_ipc)?, columns(&spec.name, &spec.schema_ipc)?);
+            let old = columns(&table.name, &table.schema_ipc)?;
+            let new = columns(&spec.name, &spec.schema_ipc)?;
             let is_derived = matches!(spec.layer, Layer::Gold | Layer::Platinum);
             let widens = match (tx.supports(Feature::Floats)?, tx.supports(Feature::WideningAt3)?) {
                 _ if is_derived && tx.supports(Feature::Version2)? => evolve::widened_in_marts,

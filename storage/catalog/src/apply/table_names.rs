@@ -52,14 +52,16 @@ pub(super) fn rename_table(tx: &mut Tx<'_>, id: TableId, to: &str) -> Done {
 }
 
 fn rename(tx: &mut Tx<'_>, table: Table, to: &str) -> Done {
-    let (tenant_id, layer) = (table.tenant_id, table.layer);
+    let tenant_id = table.tenant_id;
+    let layer = table.layer;
     let old = TableName { tenant_id, layer, name: table.name.clone() };
     let new = TableName { tenant_id, layer, name: to.to_owned() };
     if tx.has::<Tables>(&new.key())? {
         let message = format!("table {} already exists", new.qualified());
         return refuse(ErrorCode::AlreadyExists, message);
     }
-    let (from, into) = ((tenant_id, old.name.clone()), (tenant_id, new.name.clone()));
+    let from = (tenant_id, old.name.clone());
+    let into = (tenant_id, new.name.clone());
     move_record::<TableFreshness>(tx, &from, &into)?;
     move_record::<TableQuality>(tx, &from, &into)?;
     move_publication(tx, &table, &old, &new)?;
@@ -80,7 +82,8 @@ fn move_record<S: KeySpace>(tx: &mut Tx<'_>, from: &S::Key, to: &S::Key) -> Done
 /// the publisher remove it from the external catalog and empty the record's directory.
 fn move_publication(tx: &mut Tx<'_>, table: &Table, old: &TableName, new: &TableName) -> Done {
     let Some(found) = tx.get::<Publications>(&old.key())? else { return Ok(()) };
-    let (own, mut directory) = (old.iceberg_directory(table), found.directory.clone());
+    let own = old.iceberg_directory(table);
+    let mut directory = found.directory.clone();
     if found.table == table.id {
         if let Some(displaced) = tx.get::<Publications>(&new.key())? {
             directory = displaced.directory;

@@ -246,7 +246,8 @@ fn remove_resident<S: KeySpace>(tx: &mut Tx<'_>, key: &S::Key) -> Result<(), App
 
 /// Removes a dropped object's records and returns the first version that excludes it.
 fn forget(tx: &mut Tx<'_>, id: FileId, dropped: &DroppedFile) -> Result<u64, ApplyError> {
-    let (table, bucket) = (dropped.table, dropped.bucket);
+    let table = dropped.table;
+    let bucket = dropped.bucket;
     if let Some((file, version)) = dropped.vector {
         if dropped.ended > 0 {
             remove_resident::<EndedVectors>(tx, &(table, dropped.ended, file, version))?;

@@ -97,9 +97,12 @@ fn held(rules: &AccessRules, to: &Grantee, on: &Securable) -> BTreeSet<Privilege
 }
 
 fn save_rules(deleted: &mut DeletedTable, mut all: AccessRules) {
-    let (name, on) = (deleted.qualified(), deleted.securable());
-    let (schema, relation) = (deleted.address().0.to_owned(), deleted.address().1.to_owned());
-    let (table, own) = (&deleted.table, &mut deleted.rules);
+    let name = deleted.qualified();
+    let on = deleted.securable();
+    let schema = deleted.address().0.to_owned();
+    let relation = deleted.address().1.to_owned();
+    let table = &deleted.table;
+    let own = &mut deleted.rules;
     for grant in all.grants.iter().filter_map(|any| all.grant(&any.to, &on)) {
         own.entry(&grant.to, &on).clone_from(&grant.privileges);
     }
@@ -139,11 +142,13 @@ fn check_policies(tx: &Tx<'_>, deleted: &mut DeletedTable) -> Done {
 }
 
 fn return_rules(deleted: &DeletedTable, all: &mut AccessRules) {
-    let (name, on) = (deleted.qualified(), deleted.securable());
+    let name = deleted.qualified();
+    let on = deleted.securable();
     let grantees = all.grants.iter().chain(&deleted.rules.grants).map(|grant| grant.to.clone());
     let grantees: BTreeSet<Grantee> = grantees.collect();
     for to in grantees {
-        let (mut own, now) = (held(&deleted.rules, &to, &on), held(all, &to, &on));
+        let mut own = held(&deleted.rules, &to, &on);
+        let now = held(all, &to, &on);
         // Outside Silver, grants stay under the name, where they may have been revoked.
         own.retain(|privilege| deleted.table.layer == Layer::Silver || now.contains(privilege));
         if own != now {

@@ -47,7 +47,8 @@ fn is_superseded(tx: &Tx<'_>, c: &CommitGold, views: &str) -> Result<bool, Apply
     if c.spec.layer != Layer::Gold || has_table || !yields_to_views(tx, &c.build.pack)? {
         return Ok(false);
     }
-    let (path, views) = (PinViews::query_path(&c.spec.name), tx.get::<Packs>(&views.to_owned())?);
+    let path = PinViews::query_path(&c.spec.name);
+    let views = tx.get::<Packs>(&views.to_owned())?;
     Ok(views.is_some_and(|pack| pack.files.iter().any(|file| file.path == path)))
 }
 

@@ -45,7 +45,8 @@ fn first_message(tx: &mut Tx<'_>, webhook: &Webhook) -> Result<u64, ApplyError> 
 }
 
 pub(super) fn update(tx: &mut Tx<'_>, update: &WebhookUpdate) -> Done {
-    let (key, name) = ((update.tenant, update.name.clone()), &update.name);
+    let key = (update.tenant, update.name.clone());
+    let name = &update.name;
     let old = tx.need::<Webhooks>(&key, || format!("webhook {name:?}"))?;
     if (old.created_at, old.secret.version) != (update.created_at, update.secret_version) {
         return Rejection::WebhookChanged.refuse(&[name]);
@@ -57,7 +58,9 @@ pub(super) fn update(tx: &mut Tx<'_>, update: &WebhookUpdate) -> Done {
     }
     if new != old {
         // The failures of the former receiver neither delay nor disable the new one.
-        (new.attempts, new.retry_at, new.last_error) = (0, 0, None);
+        new.attempts = 0;
+        new.retry_at = 0;
+        new.last_error = None;
     }
     new.kinds = update.kinds.clone().unwrap_or(new.kinds);
     if new.format.is_alerts() != old.format.is_alerts() {
@@ -101,7 +104,9 @@ pub(super) fn settle(
             webhook.last_error = Some(error.clone());
         }
         settled => {
-            (webhook.next, webhook.attempts, webhook.retry_at) = (to, 0, 0);
+            webhook.next = to;
+            webhook.attempts = 0;
+            webhook.retry_at = 0;
             if !webhook.format.is_alerts() {
                 // Events are numbered consecutively, so the others were dropped from a full queue.
                 webhook.given_up += (to - from).saturating_sub(1);

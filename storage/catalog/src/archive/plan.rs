@@ -30,7 +30,8 @@ const PAGE: usize = 256;
 pub(super) fn groups(store: &CatalogStore) -> Result<Vec<Vec<u8>>> {
     let mut groups = Vec::new();
     for space in SPACES.iter().filter(|space| spaces::is_archived(&[space.prefix])) {
-        let (mut from, to) = (vec![space.prefix], end_of(&[space.prefix]));
+        let mut from = vec![space.prefix];
+        let to = end_of(&[space.prefix]);
         while let Some((key, _)) = store.view().resident().raw_first(&from, &to)? {
             let Some(group) = spaces::group(&key) else { break };
             from = end_of(group);
@@ -52,7 +53,8 @@ pub(super) fn due(store: &CatalogStore, group: &[u8], keep: usize) -> Result<Vec
     if group[0] == Dropped::PREFIX {
         to = to.min(replaced::last_settled(&store.view())?);
     }
-    let (mut from, mut due) = (group.to_vec(), Vec::new());
+    let mut from = group.to_vec();
+    let mut due = Vec::new();
     let mut newest = HashMap::new();
     while due.len() + PAGE <= MAX_STEP && weight(&due) < MAX_WEIGHT {
         let view = store.view().resident();
@@ -84,7 +86,8 @@ pub(super) type Built = (ArchiveStep, Vec<Bytes>);
 /// Builds a step for the first of `records`, which are sorted, and for those that share its file.
 /// These are removed from `records`.
 pub(super) fn append(store: &CatalogStore, records: &mut Vec<Pair>) -> Result<Built> {
-    let (view, mut step) = (store.view(), ArchiveStep::default());
+    let view = store.view();
+    let mut step = ArchiveStep::default();
     let first = records[0].0.clone();
     let group = spaces::group(&first).unwrap_or(&first);
     let mut count = records.len();
@@ -93,7 +96,8 @@ pub(super) fn append(store: &CatalogStore, records: &mut Vec<Pair>) -> Result<Bu
         step.replaced.push(file);
     } else {
         // Combining only files of similar size rewrites a record a logarithmic number of times.
-        let (mut total, mut to) = (weight(records), first.clone());
+        let mut total = weight(records);
+        let mut to = first.clone();
         while let Some(file) = view.last_file(group, &to)? {
             if file.weight > 2 * total || total + file.weight > MAX_WEIGHT {
                 break;

@@ -58,7 +58,8 @@ pub(super) fn expired_files(store: &CatalogStore) -> Result<Vec<ArchiveFile>> {
     };
     let mut expired = Vec::new();
     for space in [EndedFiles::PREFIX, EndedVectors::PREFIX, Dropped::PREFIX] {
-        let (mut from, to) = (vec![space], end_of(&[space]));
+        let mut from = vec![space];
+        let to = end_of(&[space]);
         loop {
             let Some(file) = first_file(&store.view(), &from, &to)? else { break };
             from = [&file.last[..], &[0]].concat();

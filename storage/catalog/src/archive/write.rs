@@ -59,7 +59,8 @@ impl Archiver {
             groups.extend((*writes >= batch).then(|| group.clone()));
             *writes < batch
         });
-        let (mut moved, mut failed) = (0, BTreeSet::new());
+        let mut moved = 0;
+        let mut failed = BTreeSet::new();
         let mut result = purge_under(catalog, Vec::new()).await;
         // A damaged file must not hold up the other groups.
         for group in groups {
@@ -144,8 +145,10 @@ pub async fn purge_runs(catalog: &Catalog, tenant: TenantId) -> Result<(), Error
 
 /// Purges the stale records with a prefix. A damaged file is reported after the others are done.
 async fn purge_under(catalog: &Catalog, prefix: Vec<u8>) -> Result<(), Error> {
-    let (to, mut from) = (RawKey::from(end_of(&prefix)), RawKey::from(prefix));
-    let (mut conflicts, mut outcome) = (0, Ok(()));
+    let to = RawKey::from(end_of(&prefix));
+    let mut from = RawKey::from(prefix);
+    let mut conflicts = 0;
+    let mut outcome = Ok(());
     while let Some(step) = plan::purge(catalog.store(), &from, &to)? {
         let last = step.replaced.last().map(|file| file.last.clone());
         let built = blocking(catalog, |store| plan::build(store, step, Vec::new())).await;

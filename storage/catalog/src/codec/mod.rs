@@ -273,7 +273,8 @@ mod tests {
         fn keys_round_trip_and_sort((a, b) in (("[a-z]{0,6}", any::<u64>(), any::<u32>()), ("[a-z]{0,6}", any::<u64>(), any::<u32>()))) {
             let ka = (a.0.clone(), ShardId(a.1), a.2);
             let kb = (b.0.clone(), ShardId(b.1), b.2);
-            let (mut ea, mut eb) = (Vec::new(), Vec::new());
+            let mut ea = Vec::new();
+            let mut eb = Vec::new();
             ka.put(&mut ea);
             kb.put(&mut eb);
             prop_assert_eq!(ka.cmp(&kb), ea.cmp(&eb));

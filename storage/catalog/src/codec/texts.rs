@@ -72,7 +72,8 @@ impl<'de> Visitor<'de> for NodeVisitor {
 
     // Serde encodes a plain `Vec<u8>` as a sequence of numbers.
     fn visit_seq<A: SeqAccess<'de>>(self, mut elements: A) -> Result<Node, A::Error> {
-        let (mut bytes, mut texts) = (Vec::new(), Vec::new());
+        let mut bytes = Vec::new();
+        let mut texts = Vec::new();
         while let Some(element) = elements.next_element()? {
             match element {
                 Node::Byte(byte) => bytes.push(byte),

@@ -16,7 +16,8 @@ pub(crate) type Mapper =
 
 pub(super) fn mapper<S: KeySpace + 'static>(fields: Fields<S>) -> Mapper {
     Box::new(move |times, key, value| {
-        let (mut key, mut value) = (S::decode_key(key)?, S::decode(value)?);
+        let mut key = S::decode_key(key)?;
+        let mut value = S::decode(value)?;
         times.has_changed = false;
         fields(times, &mut key, &mut value);
         times.has_changed.then(|| Ok((S::key(&key), S::encode(&value)?))).transpose()

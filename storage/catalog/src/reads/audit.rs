@@ -33,7 +33,8 @@ impl CatalogStore {
     /// Returns the counts as of a catalog time, or `None` if that needs entries that were pruned.
     pub fn audit_days_at(&self, tenant: TenantId, at: i64) -> Result<Option<Days>> {
         let at = u64::try_from(at).unwrap_or(0);
-        let (day, start) = (at / DAY_US, at - at % DAY_US);
+        let day = at / DAY_US;
+        let start = at - at % DAY_US;
         let mut days = self.audit_days(tenant)?;
         days.retain(|key, _| u64::from(key.0) <= day);
         if at + 1 == start + DAY_US {

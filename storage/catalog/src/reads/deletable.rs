@@ -78,7 +78,8 @@ impl CatalogStore {
     /// read in batches after the live objects, so a concurrent drop cannot be missed.
     pub fn referenced_files(&self, table: TableId) -> Result<ReferencedFiles> {
         let mut named = self.view().current_names(table)?;
-        let (mut from, last) = ((0, FileId(Uuid::nil())), (u64::MAX, FileId(Uuid::max())));
+        let mut from = (0, FileId(Uuid::nil()));
+        let last = (u64::MAX, FileId(Uuid::max()));
         loop {
             let slice = self.view().between::<Dropped>(&from, &last, SLICE)?;
             let end = slice.last().filter(|_| slice.len() == SLICE).map(|(key, _)| *key);

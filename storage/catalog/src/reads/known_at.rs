@@ -204,7 +204,8 @@ impl View<'_> {
         let mut last = requested;
         for bucket in 0..table.buckets {
             let Some(first) = self.next_refresh(table, bucket, requested)? else { continue };
-            let (from, to) = ((table.id, bucket, first), (table.id, bucket, u64::MAX));
+            let from = (table.id, bucket, first);
+            let to = (table.id, bucket, u64::MAX);
             let refreshes = self.between::<LookupCommits>(&from, &to, MAX_REFRESHES)?;
             for (_, commit) in refreshes.iter().take_while(|(_, commit)| is_full(commit)) {
                 last = last.max(commit.committed_at);
@@ -233,7 +234,8 @@ impl View<'_> {
         is_after: impl Fn(&S::Value) -> bool,
     ) -> Result<Boundary<S::Value>> {
         let mut found = Boundary { before: None, after: None };
-        let (mut low, mut high) = (0, u64::MAX);
+        let mut low = 0;
+        let mut high = u64::MAX;
         // Starting just after the archive keeps a search for a recent instant out of it.
         let mut start = self.last_archived::<S>(&key(0))?.map(|last| number(&last) + 1);
         while low < high {

@@ -146,7 +146,8 @@ impl View<'_> {
 
     /// Returns all edges of a node. Use only for small nodes and for checks.
     pub fn all_edges(&self, node: &LineageNode, way: Direction) -> Result<Vec<LineageEdge>> {
-        let (mut out, mut at) = (Vec::new(), Some(Cursor::default()));
+        let mut out = Vec::new();
+        let mut at = Some(Cursor::default());
         while let Some(from) = at {
             let page = self.edges(node, way, from, 1_000)?;
             out.extend(page.edges);
@@ -180,7 +181,9 @@ impl View<'_> {
     pub fn merged_at_version(&self, table: &Table, version: u64) -> Result<CommitSeq> {
         let mut lowest = self.merged_input(table)?.watermark;
         for bucket in 0..table.buckets {
-            let (mut low, mut high, mut found) = (0, lowest.0, CommitSeq(0));
+            let mut low = 0;
+            let mut high = lowest.0;
+            let mut found = CommitSeq(0);
             // Most snapshots are recent, so the steps back from the newest commit start small.
             let mut step = 1u64;
             while low < high {
@@ -389,8 +392,8 @@ impl View<'_> {
                 }
                 let from = CommitSeq((known.0 + 1).max(if place == at.0 { at.1 } else { 0 }));
                 let left = limit - page.edges.len();
-                let (first, last) =
-                    ((input.table, bucket, from), (input.table, bucket, input.watermark));
+                let first = (input.table, bucket, from);
+                let last = (input.table, bucket, input.watermark);
                 let commits = self.between::<SilverCommits>(&first, &last, left + 1)?;
                 for (n, (_, commit)) in commits.into_iter().enumerate() {
                     if n == left {
@@ -447,7 +450,8 @@ impl View<'_> {
         // The mart started reading the table later, so use binary search.
         let newest = self.previous::<GoldBuilds>(&gold, &(gold, u32::MAX))?.map(|(_, b)| b);
         let Some(newest) = newest.filter(has) else { return Ok(None) };
-        let (mut low, mut high) = (0, newest.date);
+        let mut low = 0;
+        let mut high = newest.date;
         while low < high {
             let middle = low + (high - low) / 2;
             if from(middle)?.is_some_and(|b| has(&b)) {

@@ -82,8 +82,9 @@ impl View<'_> {
 
     /// Returns a Silver table's progress, including that of an unfinished load.
     pub(crate) fn merged_input(&self, table: &Table) -> Result<GoldInput> {
-        let (mut watermark, mut rebuilt_at) =
-            (None, table.last_rebuild.as_ref().map(|r| r.at).max(self.last_expiry(table)?));
+        let mut watermark = None;
+        let mut rebuilt_at =
+            table.last_rebuild.as_ref().map(|r| r.at).max(self.last_expiry(table)?);
         for bucket in 0..table.buckets {
             let state = self.get::<Buckets>(&(table.id, bucket))?.unwrap_or_default();
             // A rewrite leaves no change rows, so its readers must start over.

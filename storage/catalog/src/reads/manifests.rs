@@ -217,7 +217,8 @@ impl BronzeLookup {
                 "it is not listed in the catalog or any manifest",
             ));
         }
-        let (from, to) = (self.first, self.first.saturating_add(self.count));
+        let from = self.first;
+        let to = self.first.saturating_add(self.count);
         self.found.retain(|e| matches!(&e.range, FileRange::Offsets { first, count, .. } if *first < to && first + count > from));
         self.found.sort_by_key(|e| match &e.range {
             FileRange::Offsets { first, .. } => *first,

@@ -227,10 +227,8 @@ impl View<'_> {
     pub fn files_seen_at(&self, table: TableId, version: u64) -> Result<Vec<(u32, FileEntry)>> {
         let current =
             self.scan::<Files>(&table)?.into_iter().map(|((_, bucket, _), e)| (bucket, e));
-        let (first, last) = (
-            (table, version + 1, 0, FileId(Uuid::nil())),
-            (table, u64::MAX, u32::MAX, FileId(Uuid::max())),
-        );
+        let first = (table, version + 1, 0, FileId(Uuid::nil()));
+        let last = (table, u64::MAX, u32::MAX, FileId(Uuid::max()));
         let ended = self
             .between::<EndedFiles>(&first, &last, usize::MAX)?
             .into_iter()
@@ -245,10 +243,8 @@ impl View<'_> {
         version: u64,
     ) -> Result<HashMap<FileId, DeletionVectorRef>> {
         let current = self.scan::<DeletionVectors>(&table)?.into_iter().map(|(_, v)| v);
-        let (first, last) = (
-            (table, version + 1, FileId(Uuid::nil()), 0),
-            (table, u64::MAX, FileId(Uuid::max()), u32::MAX),
-        );
+        let first = (table, version + 1, FileId(Uuid::nil()), 0);
+        let last = (table, u64::MAX, FileId(Uuid::max()), u32::MAX);
         let ended =
             self.between::<EndedVectors>(&first, &last, usize::MAX)?.into_iter().map(|(_, v)| v);
         Ok(current

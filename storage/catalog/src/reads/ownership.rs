@@ -124,7 +124,8 @@ impl Catalog {
     }
 
     fn holdings(&self, tenant: TenantId) -> Result<Holdings> {
-        let (mut tables, mut packs) = (HashSet::new(), HashSet::new());
+        let mut tables = HashSet::new();
+        let mut packs = HashSet::new();
         self.each::<Tables>(&tenant, |_, table| tables.extend([table.id]))?;
         self.each::<DroppedTables>(&(), |id, table| {
             tables.extend((table.tenant_id == tenant).then_some(id));
@@ -134,7 +135,8 @@ impl Catalog {
     }
 
     fn visit_owned(&self, owner: OwnerId, visit: Visit<'_>) -> Result<()> {
-        let (view, mut prefixes) = (self.view(), Vec::new());
+        let view = self.view();
+        let mut prefixes = Vec::new();
         for space in SPACES.iter() {
             prefixes.extend(owner.prefix_in(&view, space)?.map(|prefix| (space, prefix)));
         }

@@ -158,7 +158,8 @@ mod tests {
             .unwrap();
         assert_eq!(seen, names);
         let back = |before: Option<usize>, max_items: usize| {
-            let (mut seen, before) = (Vec::new(), before.map(|n| (b, names[n].clone())));
+            let mut seen = Vec::new();
+            let before = before.map(|n| (b, names[n].clone()));
             let visit = |(_, name): (TenantId, String), _| {
                 put(a, &["again".to_owned()]);
                 seen.push(name);

@@ -38,7 +38,8 @@ pub fn descendants(
     root: TokenKey,
     only: Option<TokenKind>,
 ) -> Result<Vec<TokenKey>> {
-    let (mut found, mut parents) = (Vec::new(), vec![root.1]);
+    let mut found = Vec::new();
+    let mut parents = vec![root.1];
     while let Some(parent) = parents.pop() {
         for ((_, child), tenant) in catalog.scan::<TokenChildren>(&parent)? {
             let kind = detail(catalog, (tenant, child))?.kind;

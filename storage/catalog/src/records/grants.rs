@@ -242,7 +242,8 @@ impl AccessRules {
 
     /// Returns a grantee with all the grantees that include it.
     pub fn memberships(&self, of: &Grantee) -> BTreeSet<Grantee> {
-        let (mut all, mut pending) = (BTreeSet::from([Grantee::Public]), vec![of.clone()]);
+        let mut all = BTreeSet::from([Grantee::Public]);
+        let mut pending = vec![of.clone()];
         while let Some(next) = pending.pop() {
             if all.insert(next.clone()) {
                 let groups = self.groups.iter().filter(|(_, group)| {

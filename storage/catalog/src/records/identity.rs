@@ -168,7 +168,8 @@ pub struct AccountDetail {
 impl ExternalAccount {
     /// Returns whether this stored account is the one that signs in.
     pub fn matches(&self, new: &Self) -> bool {
-        let (own, id) = (&self.detail, &new.detail.object_id);
+        let own = &self.detail;
+        let id = &new.detail.object_id;
         let has_moved = own.is_from_former_client && id.is_some() && own.object_id == *id;
         self.issuer == new.issuer && (self.subject == new.subject || has_moved)
     }

@@ -53,7 +53,8 @@ impl SequenceRule {
         let Some(mut first) = self.next(before).filter(|_| count > 0 && self.increment != 0) else {
             return SequenceRange { before, count: 0 };
         };
-        let ((start, end), increment) = (self.limits(), i128::from(self.increment));
+        let (start, end) = self.limits();
+        let increment = i128::from(self.increment);
         let room = |from: i64| ((i128::from(end) - i128::from(from)) / increment + 1).max(1);
         let count = if self.cycles { i128::from(count) } else { room(first).min(count.into()) };
         let mut steps = count - 1;

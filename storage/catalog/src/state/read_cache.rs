@@ -75,7 +75,8 @@ mod tests {
                 .write(vec![(CLOCK_KEY.to_vec(), Some(encode_clock(0, version)))], version)
                 .unwrap()
         };
-        let (kept, reads) = (ReadCache::<&str, u64>::default(), Cell::new(0));
+        let kept = ReadCache::<&str, u64>::default();
+        let reads = Cell::new(0);
         let ask = |key, value: Option<u64>| {
             let read = || {
                 reads.set(reads.get() + 1);

@@ -296,8 +296,10 @@ impl CatalogStore {
         *self.export.lock() = None;
         self.fail_waiting_views();
         self.tree().clear().map_err(sled_error)?;
-        let (mut batch, mut tally) = (sled::Batch::default(), Checksum::default());
-        let (mut n, mut size) = (0, 0);
+        let mut batch = sled::Batch::default();
+        let mut tally = Checksum::default();
+        let mut n = 0;
+        let mut size = 0;
         for pair in pairs {
             let (k, v) = pair?;
             tally.add(&k, &v);
@@ -306,7 +308,8 @@ impl CatalogStore {
             batch.insert(k, v);
             if n == 4_000 || size > 1 << 20 {
                 self.tree().apply_batch(std::mem::take(&mut batch)).map_err(sled_error)?;
-                (n, size) = (0, 0);
+                n = 0;
+                size = 0;
             }
         }
         self.tree().apply_batch(batch).map_err(sled_error)?;

@@ -147,7 +147,8 @@ impl<'a> Tx<'a> {
     /// The physical changes, with the clock and the given bookkeeping.
     pub(crate) fn into_changes(self, bookkeeping: Vec<Change>) -> Result<Vec<Change>> {
         let mut changes: BTreeMap<Vec<u8>, Option<Vec<u8>>> = BTreeMap::new();
-        let (mut removed, mut replaced) = (Vec::new(), Vec::new());
+        let mut removed = Vec::new();
+        let mut replaced = Vec::new();
         let added: Vec<Vec<u8>> =
             self.overlay.keys().filter(|key| has_pages(key) && !self.is_rewound).cloned().collect();
         for (key, value) in self.overlay {

@@ -33,7 +33,8 @@ pub trait Read {
 
     /// The first logical pairs in `[from, to]`, at most `limit`.
     fn raw_range(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<(Vec<u8>, Vec<u8>)>> {
-        let (mut at, mut out) = (from.to_vec(), Vec::new());
+        let mut at = from.to_vec();
+        let mut out = Vec::new();
         while out.len() < limit {
             let Some(pair) = self.raw_first(&at, to)? else { break };
             at.clone_from(&pair.0);

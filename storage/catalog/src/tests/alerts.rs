@@ -115,7 +115,8 @@ fn a_broken_connector_raises_one_alert_with_reason_and_remedy() {
 fn a_failed_run_atomically_marks_its_connector_broken() {
     let mut w = World::new();
     let (run, _) = w.start_run();
-    let (status, error) = (RunStatus::Failed, Some("the source is gone".into()));
+    let status = RunStatus::Failed;
+    let error = Some("the source is gone".into());
     w.done(Command::FinishRun {
         tenant: tenant(),
         run,

@@ -66,7 +66,8 @@ fn repack_inputs_must_be_live_and_ordered() {
     assert_eq!(w.refused(Command::ReplaceAppended(c)), ErrorCode::InvalidArgument);
     assert_eq!(w.store.view().table(quality()).unwrap(), before);
     // The second of two concurrent repacks fails without losing or duplicating rows.
-    let (first, second) = (replace(&mut w, &files[..3], 12), replace(&mut w, &files[1..4], 12));
+    let first = replace(&mut w, &files[..3], 12);
+    let second = replace(&mut w, &files[1..4], 12);
     w.done(first);
     assert_eq!(w.refused(second), ErrorCode::Conflict);
     assert_eq!(w.store.view().table(quality()).unwrap().rows, 20);

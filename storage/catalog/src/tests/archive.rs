@@ -37,7 +37,8 @@ impl crate::Proposer for Timeless {
 
 impl Twins {
     fn new(runs: usize) -> Self {
-        let (dir, lake) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let dir = tempfile::tempdir().unwrap();
+        let lake = tempfile::tempdir().unwrap();
         let store = Arc::new(CatalogStore::open(dir.path(), 8 << 20).unwrap().0);
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         store.attach_lake(Store::local(lake.path()).unwrap());
@@ -99,12 +100,14 @@ impl Twins {
 
     fn compare(&mut self) {
         self.follow();
-        let (plain, copy) = (self.plain.store.view(), self.catalog.view());
+        let plain = self.plain.store.view();
+        let copy = self.catalog.view();
         for Space { prefix: space, name, .. } in SPACES
             .iter()
             .filter(|space| crate::state::archive::spaces::is_archived(&[space.prefix]))
         {
-            let (prefix, end) = ([*space], end_of(&[*space]));
+            let prefix = [*space];
+            let end = end_of(&[*space]);
             let all = plain.raw_scan(&prefix).unwrap();
             assert_eq!(copy.raw_scan(&prefix).unwrap(), all, "{name}");
             for key in all.into_iter().flat_map(|(key, _)| [below(key.clone()), key]) {
@@ -130,7 +133,8 @@ impl Twins {
         let first = merge.delta.added[0].id;
         w.done(Command::CommitSilver(merge));
         let versions = (1..=40).map(|n| {
-            let (lookups, build) = (w.lookups(ShardEpoch(0), first), w.gold(100, n, n));
+            let lookups = w.lookups(ShardEpoch(0), first);
+            let build = w.gold(100, n, n);
             w.done(Command::CommitLookups(lookups));
             w.done(Command::CommitGold(build));
             w.store.clock().unwrap().1
@@ -217,7 +221,8 @@ fn the_files_of_archived_commits_can_be_repacked() {
 #[test]
 fn a_deleted_tenant_leaves_the_archive_with_the_last_backup() {
     let mut t = Twins::new(12);
-    let (backup, stored) = (t.catalog.store().clock().unwrap().1, t.objects().len());
+    let backup = t.catalog.store().clock().unwrap().1;
+    let stored = t.objects().len();
     t.delete(Deletion::Tenant);
     t.plain.done(Command::Erase(tenant()));
     t.compare();
@@ -282,7 +287,8 @@ fn two_archivers_at_once_lose_nothing() {
     let mut t = Twins::new(4);
     (0..10).for_each(|_| t.ingest(RunStatus::Settling, true));
     t.follow();
-    let (mut one, mut other) = (Archiver::new(1), Archiver::new(2));
+    let mut one = Archiver::new(1);
+    let mut other = Archiver::new(2);
     let both = futures::future::join(one.pass(&t.catalog), other.pass(&t.catalog));
     for result in <[_; 2]>::from(t.runtime.block_on(both)) {
         assert!(result.err().is_none_or(|e| e.code == ErrorCode::Conflict));
@@ -345,7 +351,9 @@ fn an_erasure_clears_the_error_of_an_archived_run() {
         let fetch = |(_, file)| t.catalog.store().archive.fetch(&file).unwrap();
         files.into_iter().flat_map(fetch).any(|(_, value)| quotes(&value))
     };
-    let (mut t, tenant, status) = (Twins::new(0), tenant(), RunStatus::Failed);
+    let mut t = Twins::new(0);
+    let tenant = tenant();
+    let status = RunStatus::Failed;
     let (run, shard) = t.plain.start_run();
     let commit = t.plain.bronze(shard, ShardEpoch(0), run, 0, 2, 0);
     t.plain.done(Command::CommitBronze(commit));

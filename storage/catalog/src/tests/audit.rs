@@ -31,7 +31,8 @@ fn pages_are_newest_first_and_isolated_by_tenant() {
     assert_eq!(acts(&w, Some(other)).len(), 1);
     assert!(acts(&w, None)[0].contains("another's"));
     assert_eq!(acts(&w, None).len(), w.store.view().all::<Audit>().unwrap().len());
-    let (mut paged, mut before) = (Vec::new(), u64::MAX);
+    let mut paged = Vec::new();
+    let mut before = u64::MAX;
     loop {
         let page = w.store.view().audit(Some(tenant()), before, 7).unwrap();
         let Some(last) = page.last() else { break };

@@ -130,7 +130,8 @@ fn baseline(n: u64) -> Duration {
 #[test]
 fn a_rebuild_is_quick() {
     const RECORDS: u64 = 50_000;
-    let (bytes, baseline) = (stream(RECORDS), baseline(RECORDS));
+    let bytes = stream(RECORDS);
+    let baseline = baseline(RECORDS);
     let dir = tempfile::tempdir().unwrap();
     let (store, _) = CatalogStore::open(dir.path(), CACHE_BYTES).unwrap();
     let begun = computed();

@@ -18,7 +18,8 @@ fn child() -> TableId {
 }
 
 fn step(step: OperationStep) -> Command {
-    let (table, id) = ("thing".into(), RunId(id(0x70)));
+    let table = "thing".into();
+    let id = RunId(id(0x70));
     Command::Operation(OperationCommand { tenant: tenant(), table, id, step })
 }
 
@@ -76,7 +77,8 @@ fn emptied(w: &World, of: TableId) -> RebuildCommand {
 #[test]
 fn a_parent_and_its_child_are_swapped_together_or_not_at_all() {
     let mut w = revising(LEVEL);
-    let (parent, own) = (emptied(&w, silver()), emptied(&w, child()));
+    let parent = emptied(&w, silver());
+    let own = emptied(&w, child());
     let both =
         |own| step(OperationStep::SwapWithChildren(parent.clone(), Effect::default(), vec![own]));
     assert_eq!(w.refused(Command::Rebuild(own.clone())), ErrorCode::Conflict);

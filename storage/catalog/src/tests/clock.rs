@@ -36,7 +36,8 @@ fn a_rewind_keeps_the_order_of_packed_commits_and_of_the_audit_log() {
         }
     };
     commit(&mut w);
-    let (to, entries) = (w.now + 1_000_000, w.store.view().all::<Audit>().unwrap().len());
+    let to = w.now + 1_000_000;
+    let entries = w.store.view().all::<Audit>().unwrap().len();
     w.now += 100 * ClockJump::MAX_DOWNTIME;
     commit(&mut w);
     w.done(Command::SetSchedule(a_schedule()));

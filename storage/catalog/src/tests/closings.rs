@@ -165,7 +165,8 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
 
 #[test]
 fn a_check_is_recorded_only_for_the_newest_revision() {
-    let (mut w, key) = (World::new(), (tenant(), "2026-01".to_owned()));
+    let mut w = World::new();
+    let key = (tenant(), "2026-01".to_owned());
     w.done(close("2026-01", 1));
     w.done(close("2026-01", 2));
     w.done(note(2));

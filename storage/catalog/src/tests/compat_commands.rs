@@ -10,7 +10,8 @@ use crate::records::*;
 
 /// Commands that `everything` does not need.
 pub(super) fn further_commands() -> Vec<Command> {
-    let (t, c) = (tenant(), connector());
+    let t = tenant();
+    let c = connector();
     let user = |w: Command| match w {
         Command::InitCluster { admin, token, .. } => (admin, token),
         _ => unreachable!(),

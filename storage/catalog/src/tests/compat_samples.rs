@@ -177,7 +177,8 @@ fn of_erasure() -> Vec<(String, Vec<u8>)> {
         rebuild: vec![silver()],
         receipt: RewriteReceipt { request: 1, files: vec![file.clone()] },
     });
-    let (from, to) = (ErasureStep::Find, ErasureStep::Rewrite);
+    let from = ErasureStep::Find;
+    let to = ErasureStep::Rewrite;
     let advance = SubjectCommand::Advance { tenant: tenant(), request: 1, from, to };
     let pause = RewriteCommand::Pause { table: silver(), bucket: 0 };
     vec![
@@ -194,8 +195,12 @@ fn of_erasure() -> Vec<(String, Vec<u8>)> {
 }
 
 fn of_level_12() -> Vec<(String, Vec<u8>)> {
-    let (table, bucket, epoch, attempt) = (silver(), 0, ShardEpoch(1), id(2));
-    let (run, file) = (super::index::ranged_run(3), FileId(id(4)));
+    let table = silver();
+    let bucket = 0;
+    let epoch = ShardEpoch(1);
+    let attempt = id(2);
+    let run = super::index::ranged_run(3);
+    let file = FileId(id(4));
     let delta = SilverDelta { index_added: vec![run.clone()], ..SilverDelta::default() };
     let merge = IndexMerge { table, bucket, epoch, removed: vec![file], added: vec![run.clone()] };
     let compaction =
@@ -234,7 +239,8 @@ fn of_level_12() -> Vec<(String, Vec<u8>)> {
 }
 
 fn of_level_13() -> Vec<(String, Vec<u8>)> {
-    let (run, connector) = (RunId(id(2)), a_connector().id);
+    let run = RunId(id(2));
+    let connector = a_connector().id;
     let mut records = RecordSet::default();
     records.insert(ShardId(1), &(2..5).into());
     let files = vec![LoadedFile {

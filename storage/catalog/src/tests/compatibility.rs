@@ -20,7 +20,8 @@ fn release(w: &World, id: TenantId) -> Release {
 
 #[test]
 fn the_release_is_stored_when_the_last_older_node_leaves() {
-    let (mut w, later) = (World::new(), a_tenant(0x99, "later"));
+    let mut w = World::new();
+    let later = a_tenant(0x99, "later");
     let ids = [tenant(), later.id];
     let stored = |w: &World| {
         ids.map(|id| w.store.view().get::<Tenants>(&id).unwrap().unwrap().compatibility)

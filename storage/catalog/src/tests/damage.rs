@@ -9,7 +9,8 @@ use crate::keyspace::Damages;
 use crate::records::*;
 
 pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
-    let (tenant, table) = (TenantId(Uuid::from_u128(1)), TableId(Uuid::from_u128(2)));
+    let tenant = TenantId(Uuid::from_u128(1));
+    let table = TableId(Uuid::from_u128(2));
     let mut records = RecordSet::default();
     records.insert(ShardId(3), &(4..5).into());
     let damage = Damage {

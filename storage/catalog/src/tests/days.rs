@@ -20,7 +20,8 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
     let refresh =
         Refresh { kept, is_unverified: true, verified_on: Some(98), ..Refresh::default() };
     commit.build.refresh = Some(Box::new(refresh));
-    let (build, file) = (commit.build.clone(), commit.files.first().cloned());
+    let build = commit.build.clone();
+    let file = commit.files.first().cloned();
     let day = Box::new(ReplaceDay { table: commit.spec.id, build, file, evidence: None });
     vec![
         command("Marts-chain", chain(&[&commit])),
@@ -54,7 +55,8 @@ fn keeping(w: &World, first: &CommitGold, date: u32) -> Command {
 /// Returns the date and the number of files of each day, and checks the table's counts.
 fn days(w: &World, table: TableId) -> Vec<(u32, usize)> {
     let view = w.store.view();
-    let (builds, table) = (view.scan::<GoldBuilds>(&table).unwrap(), view.table(table).unwrap());
+    let builds = view.scan::<GoldBuilds>(&table).unwrap();
+    let table = view.table(table).unwrap();
     assert_eq!(table.rows, builds.iter().map(|(_, build)| build.rows).sum::<u64>());
     assert_eq!(table.files, builds.iter().map(|(_, build)| build.files.len() as u64).sum::<u64>());
     builds.iter().map(|(_, build)| (build.date, build.files.len())).collect()
@@ -63,9 +65,11 @@ fn days(w: &World, table: TableId) -> Vec<(u32, usize)> {
 #[test]
 fn a_chain_commits_all_builds_or_none() {
     let mut w = upgraded();
-    let (upstream, mut reader) = (w.gold(100, 5, 10), w.gold(100, 5, 0));
+    let upstream = w.gold(100, 5, 10);
+    let mut reader = w.gold(100, 5, 0);
     reader.spec = spec(0x51, Layer::Gold, "reader", None);
-    (reader.files, reader.build.files) = (Vec::new(), Vec::new());
+    reader.files = Vec::new();
+    reader.build.files = Vec::new();
     reader.build.inputs = vec![GoldInput::at_version(upstream.spec.id, GoldInput::STAGED)];
     assert_eq!(w.refused(chain(&[&reader, &upstream])), ErrorCode::Conflict);
     assert_eq!(w.refused(chain(&[&upstream, &reader, &upstream])), ErrorCode::Conflict);

@@ -25,7 +25,8 @@ fn deletion_stops_runs_and_removes_secrets_and_schedule_but_keeps_records() {
     w.done(delete());
     let at = w.now;
 
-    let (ended, late) = (w.run(run), w.bronze(shard, epoch, run, 12, 1, 0));
+    let ended = w.run(run);
+    let late = w.bronze(shard, epoch, run, 12, 1, 0);
     assert_eq!(
         (ended.status, ended.error.as_deref()),
         (RunStatus::Cancelled, Some("its connector was deleted"))
@@ -64,7 +65,8 @@ fn deletion_is_permanent_and_frees_the_name() {
     let (run, _) = w.start_run();
     w.finish(run, RunStatus::Settling);
     w.done(delete());
-    let (t, c) = (tenant(), connector());
+    let t = tenant();
+    let c = connector();
     for command in [
         delete(),
         start_command(RunId(id(0x77)), None),

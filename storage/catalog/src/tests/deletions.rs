@@ -28,7 +28,8 @@ fn user(w: &mut World, email: &str) -> User {
 
 fn new_token(w: &mut World, user: &User) -> Command {
     let id = w.fresh();
-    let (tenant_id, user_id) = (user.tenant_id, user.id);
+    let tenant_id = user.tenant_id;
+    let user_id = user.id;
     let token = Token {
         id: TokenId(id),
         tenant_id,
@@ -51,7 +52,8 @@ fn delete(what: Deletion) -> Command {
 #[test]
 fn deleting_a_user_deletes_only_their_tokens() {
     let mut w = World::new();
-    let (ana, bob) = (user(&mut w, "ana@acme"), user(&mut w, "bob@acme"));
+    let ana = user(&mut w, "ana@acme");
+    let bob = user(&mut w, "bob@acme");
     for whose in [&ana, &ana, &bob] {
         let command = new_token(&mut w, whose);
         w.done(command);
@@ -126,7 +128,8 @@ fn only_unused_pack_versions_can_be_deleted() {
 fn only_unreferenced_tables_can_be_deleted() {
     let mut w = World::new();
     let (run, shard) = w.start_run();
-    let (epoch, bucket) = (w.claim(shard), w.claim_bucket());
+    let epoch = w.claim(shard);
+    let bucket = w.claim_bucket();
     let records = w.bronze(shard, epoch, run, 0, 10, 0);
     w.done(Command::CommitBronze(records));
     let go = |table| delete(Deletion::Table(table));
@@ -259,7 +262,8 @@ fn the_token_limit_error_names_the_remedy() {
         let mut tx = Tx::new(&w.store).unwrap();
         tx.put::<Counts>(&(tenant(), TOKENS.name.to_owned()), &TOKENS.max_count).unwrap();
         tx.accept();
-        let (version, changes) = (tx.version, tx.into_changes(Vec::new()).unwrap());
+        let version = tx.version;
+        let changes = tx.into_changes(Vec::new()).unwrap();
         w.store.write(changes, version).unwrap();
     }
     let more = new_token(&mut w, &ana);
@@ -295,7 +299,8 @@ fn the_table_limit_error_names_the_remedy() {
             tx.put::<Tables>(&(tenant(), table.layer, format!("t{n}")), &table).unwrap();
         }
         tx.accept();
-        let (version, changes) = (tx.version, tx.into_changes(Vec::new()).unwrap());
+        let version = tx.version;
+        let changes = tx.into_changes(Vec::new()).unwrap();
         w.store.write(changes, version).unwrap();
     }
     let mart = w.gold(100, 5, 10);

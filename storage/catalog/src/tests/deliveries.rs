@@ -55,7 +55,8 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
     let commit =
         CommitBronze { deliveries: vec![delivery.clone()], ..w.bronze(shard, epoch, run, 0, 1, 0) };
     let mut late = held(part(shard, run, 1, 1));
-    (late.yields_to, late.compared) = (delivery.records(), Some([(shard, 1)].into()));
+    late.yields_to = delivery.records();
+    late.compared = Some([(shard, 1)].into());
     late.question.iter_mut().for_each(|asked| asked.corrects = delivery.records());
     let skipped = Operation::new(delivery.id(), OperationKind::Run, "", "a.csv".into());
     let step = |name: &str, step| {

@@ -91,7 +91,8 @@ fn concurrent_exports_are_consistent_and_do_not_block_apply() {
         w.store.apply_entry(&u64::from(n).to_be_bytes(), None, w.now, &two(n)).unwrap();
         n += 1;
     }
-    let ((notify, applied), store) = (sync_channel(0), &w.store);
+    let (notify, applied) = sync_channel(0);
+    let store = &w.store;
     let copies = std::thread::scope(|s| {
         let copier = s.spawn(move || {
             [(); 3].map(|()| {
@@ -200,7 +201,8 @@ fn disk_corruption_is_detected_without_a_panic() {
 fn pieces(w: &World) -> usize {
     let bytes = export(&w.store);
     // Physical keys of pieces begin with this byte, after two lengths.
-    let (mut at, mut n) = (5, 0);
+    let mut at = 5;
+    let mut n = 0;
     while bytes[at..at + 4] != [0xff; 4] {
         let len = |i: usize| u32::from_be_bytes(bytes[i..i + 4].try_into().unwrap()) as usize;
         n += usize::from(bytes[at + 8] == 0xf0);

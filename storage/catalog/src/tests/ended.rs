@@ -18,7 +18,8 @@ fn replaced_entries_leave_current_lists_but_remain_in_old_snapshots() {
     let first = m.delta.added[0].id;
     w.done(Command::CommitSilver(m));
     // Each commit replaces the vector of one file, and the rows of a mart's day.
-    let (mut seen, mut gold) = (Vec::new(), None);
+    let mut seen = Vec::new();
+    let mut gold = None;
     for i in 0..50 {
         let lookups = w.lookups(bucket, first);
         w.done(Command::CommitLookups(lookups));
@@ -28,7 +29,8 @@ fn replaced_entries_leave_current_lists_but_remain_in_old_snapshots() {
         seen.push(w.store.view().version().unwrap());
     }
     let view = w.store.view();
-    let (silver, gold) = (view.table(silver()).unwrap(), view.table(gold.unwrap()).unwrap());
+    let silver = view.table(silver()).unwrap();
+    let gold = view.table(gold.unwrap()).unwrap();
     assert_eq!(
         (view.all::<DeletionVectors>().unwrap().len(), view.scan::<Files>(&gold.id).unwrap().len()),
         (1, 1)

@@ -85,7 +85,8 @@ fn lineage_goes_from_silver_to_the_first_day_that_has_it() {
 
 /// Returns a build that replaces three of the ten rows of `full` with two.
 fn incremental(w: &mut World, full: &CommitGold, base: u64) -> CommitGold {
-    let (mut next, kept) = (w.gold(100, 9, 2), &full.files[0]);
+    let mut next = w.gold(100, 9, 2);
+    let kept = &full.files[0];
     next.build.refresh = Some(Box::new(Refresh { base: Some(base), ..Refresh::default() }));
     next.build.files.push(kept.id);
     next.build.rows = 9;

@@ -11,7 +11,8 @@ use crate::keyspace::{KeySpace as _, TenantRules};
 use crate::records::*;
 
 fn rules() -> AccessRules {
-    let (mut rules, sales) = (AccessRules::default(), Grantee::Group("sales".into()));
+    let mut rules = AccessRules::default();
+    let sales = Grantee::Group("sales".into());
     let ann = Grantee::User(UserId(id(7)));
     rules.groups.entry("sales".into()).or_default();
     rules.groups.entry("staff".into()).or_default().members.insert(sales.clone());
@@ -42,7 +43,8 @@ fn bound_rules() -> AccessRules {
     for (name, binding) in
         [("p", PolicyBinding::Bound(names)), ("q", PolicyBinding::Failed("a".into()))]
     {
-        let (to, binding) = ([Grantee::Public].into(), Some(binding));
+        let to = [Grantee::Public].into();
+        let binding = Some(binding);
         let policy = RowPolicy { to, is_restrictive: false, condition: "a".into(), binding };
         rules.row_security.entry("gold.t".into()).or_default().policies.insert(name.into(), policy);
     }
@@ -63,7 +65,8 @@ fn replace() -> Command {
 }
 
 fn provide() -> Command {
-    let (user, groups) = (UserId(id(7)), ["sales".into()].into());
+    let user = UserId(id(7));
+    let groups = ["sales".into()].into();
     Command::Grants(tenant(), GrantCommand::Provide { user, email: "a@b".into(), groups })
 }
 
@@ -147,7 +150,8 @@ fn a_change_of_outdated_rules_is_refused() {
 
 #[test]
 fn a_deleted_user_loses_memberships_grants_and_policies() {
-    let (mut w, ann) = (World::new(), UserId(id(7)));
+    let mut w = World::new();
+    let ann = UserId(id(7));
     let create = Command::CreateUser(viewer(0));
     for command in [create, replace(), provide()] {
         w.done(command);
@@ -178,7 +182,8 @@ proptest! {
         w.done(replace());
         // Whether each user has a grant and a group, or `None` once they are deleted.
         let mut model = [Some((true, false)), Some((false, false)), Some((false, false))];
-        let (mut copy, mut is_current) = (stored(&w), true);
+        let mut copy = stored(&w);
+        let mut is_current = true;
         for (how, n, is_given) in steps {
             let user = viewer(n).id;
             let groups = ["sales".to_owned()].into_iter().filter(|_| is_given).collect();

@@ -76,7 +76,8 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
     let restricted = Box::new(IdentityProvider { options, ..Default::default() });
     let groups = ["g".to_owned()].into();
     let detail = AccountDetail { object_id: Some("o".into()), groups, is_from_former_client: true };
-    let (detailed, shortened) = (ExternalAccount { detail, ..account() }, vec![(key(0).1, 2)]);
+    let detailed = ExternalAccount { detail, ..account() };
+    let shortened = vec![(key(0).1, 2)];
     let renamed = User { former_emails: vec!["a@b".into()], ..user() };
     let saved = (tenant(), user().id, "k".to_owned());
     let watch = Watch { webhook: Some("w".into()), above: Some("1.5".into()), ..Watch::default() };

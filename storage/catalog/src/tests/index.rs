@@ -15,7 +15,8 @@ pub(super) fn ranged_run(n: u128) -> IndexRun {
 }
 
 fn merge(epoch: ShardEpoch, input: u128, output: u128) -> Command {
-    let (removed, added) = (vec![FileId(id(input))], vec![ranged_run(output)]);
+    let removed = vec![FileId(id(input))];
+    let added = vec![ranged_run(output)];
     let merge = IndexMerge { table: silver(), bucket: 0, epoch, removed, added };
     Command::Index(IndexCommand::Merge(merge))
 }

@@ -17,7 +17,9 @@ fn paged(
     way: Direction,
     limit: usize,
 ) -> (Vec<LineageEdge>, usize) {
-    let (mut out, mut at, mut pages) = (Vec::new(), Some(Cursor::default()), 0);
+    let mut out = Vec::new();
+    let mut at = Some(Cursor::default());
+    let mut pages = 0;
     while let Some(from) = at {
         let page = view.edges(node, way, from, limit).unwrap();
         assert!(
@@ -95,7 +97,9 @@ fn replay_and_mart_edges_are_paginated() {
     let read = offsets.len() as u64;
     let counts = StreamCounts { read, accepted: read, ..Default::default() };
     let entities = vec![(silver(), EntityCounts { accepted: read, ..Default::default() })];
-    let (quality, dead_letters, pack) = (vec![], vec![], "p1".into());
+    let quality = vec![];
+    let dead_letters = vec![];
+    let pack = "p1".into();
     let replayed = CommitReplay {
         shard,
         run: replay,

@@ -22,7 +22,8 @@ pub(super) fn edit(w: &World, change: impl FnOnce(&mut Tx<'_>)) {
     let mut tx = Tx::new(&w.store).unwrap();
     change(&mut tx);
     tx.accept();
-    let (version, changes) = (tx.version, tx.into_changes(Vec::new()).unwrap());
+    let version = tx.version;
+    let changes = tx.into_changes(Vec::new()).unwrap();
     w.store.write(changes, version).unwrap();
 }
 

@@ -76,7 +76,8 @@ enum Step {
 }
 
 fn step() -> impl Strategy<Value = Step> {
-    let (node, shard) = (|| 1u64..4, || 0usize..2);
+    let node = || 1u64..4;
+    let shard = || 0usize..2;
     let back = || prop_oneof![8 => Just(0usize), 2 => 1usize..4];
     let state = prop_oneof![
         3 => Just(NodeState::Active),
@@ -280,7 +281,9 @@ proptest! {
         for (i, (now, batch)) in w.log.iter().enumerate() {
             store.apply_entry(&(i as u64 + 1).to_be_bytes(), None, *now, batch).unwrap();
         }
-        let (mut a, mut b, mut c) = (Vec::new(), Vec::new(), Vec::new());
+        let mut a = Vec::new();
+        let mut b = Vec::new();
+        let mut c = Vec::new();
         w.store.export(&mut a).unwrap();
         store.export(&mut b).unwrap();
         prop_assert_eq!(&a, &b);

@@ -175,7 +175,8 @@ fn a_commit_that_misses_a_pinned_table_is_caught_up_by_a_rebuild() {
     w.done(Command::CommitBronze(queued));
     let version = table(&w).version;
 
-    let (start, end) = (watermark(&w), last(&w));
+    let start = watermark(&w);
+    let end = last(&w);
     let begun_earlier = rebuild(&mut w, before, start);
     assert_eq!(w.refused(begun_earlier), ErrorCode::Conflict);
     let past_the_queue = rebuild(&mut w, version, end);
@@ -261,7 +262,8 @@ fn a_large_rebuild_is_staged_and_swapped_atomically() {
     let attempt = || -> Vec<Command> {
         whole.clone().into_stages().unwrap().into_iter().map(Command::Rebuild).collect()
     };
-    let (abandoned, mut stages) = (attempt(), attempt());
+    let abandoned = attempt();
+    let mut stages = attempt();
     assert!(stages.iter().all(|command| encode_value(command).unwrap().len() < 1 << 20));
     for stage in &abandoned[..3] {
         w.done(stage.clone());
@@ -285,7 +287,8 @@ fn a_large_rebuild_is_staged_and_swapped_atomically() {
 
 /// The encodings of rebuilds that keep rows, for the tests in `compat`.
 pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
-    let (pack, upto) = ("p1".to_owned(), CommitSeq(3));
+    let pack = "p1".to_owned();
+    let upto = CommitSeq(3);
     let table = Table {
         pending_rebuild: Some(RebuildRequest {
             pack: pack.clone(),

@@ -64,7 +64,8 @@ fn repack_inputs_must_be_live_and_contiguous() {
     assert_eq!(w.refused(Command::ReplaceBronze(c)), ErrorCode::InvalidArgument);
     assert_eq!(w.store.view().table(bronze()).unwrap(), before);
     // A second replacement of the same files comes too late.
-    let (first, second) = (replace(&mut w, &files[..2], 8), replace(&mut w, &files[1..3], 8));
+    let first = replace(&mut w, &files[..2], 8);
+    let second = replace(&mut w, &files[1..3], 8);
     w.done(first);
     assert_eq!(w.refused(second), ErrorCode::Conflict);
     invariants::check_all(&w.store.view()).unwrap();

@@ -133,7 +133,8 @@ proptest! {
         let mut w = World::new();
         let (_, shard) = w.start_run();
         let epochs = |w: &World| w.store.view().cluster().unwrap().unwrap().last_epoch;
-        let (mut all, mut is_rewound) = (Vec::<Pending>::new(), false);
+        let mut all = Vec::<Pending>::new();
+        let mut is_rewound = false;
         for (step, n) in steps {
             let (now, version) = w.store.clock().unwrap();
             match step {
@@ -154,7 +155,8 @@ proptest! {
                 }
                 _ if all.is_empty() => {}
                 _ => {
-                    let (index, before) = (n % all.len(), epochs(&w));
+                    let index = n % all.len();
+                    let before = epochs(&w);
                     let pending = &mut all[index];
                     let result = w.send(&pending.envelope);
                     let is_expired =

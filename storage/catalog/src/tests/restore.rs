@@ -52,7 +52,8 @@ fn a_restore_advances_all_counters() {
     w.done(restored(3));
 
     let view = w.store.view();
-    let (cluster, version) = (view.cluster().unwrap().unwrap(), view.version().unwrap());
+    let cluster = view.cluster().unwrap().unwrap();
+    let version = view.version().unwrap();
     assert_eq!((cluster.incarnation, cluster.last_shard, cluster.last_scan), (3, 40, 50));
     assert_eq!(cluster.last_commit_seq, before.0.last_commit_seq + 1_000_000);
     assert!(version > before.1 + 1_000_000 && cluster.oldest_readable == version);
@@ -116,7 +117,8 @@ fn runs_and_shards_newer_than_the_backup_are_adopted() {
     w.done(Command::AdoptRun(AdoptRun { scan: 55, ..adopted(0x5000, known.0, "a") }));
     assert_eq!(open(&w), Some(RunId(id(0x9001))));
     assert_eq!(w.run(first).status, RunStatus::Running, "its records may still come");
-    let (epoch, run) = (w.claim(ShardId(41)), RunId(id(0x9001)));
+    let epoch = w.claim(ShardId(41));
+    let run = RunId(id(0x9001));
     let c = w.bronze(ShardId(41), epoch, run, 0, 2, 0);
     w.done(Command::CommitBronze(c));
     assert_eq!((w.run(run).scan, w.run(run).commits, w.run(run).started_at), (60, 1, 7));

@@ -87,13 +87,15 @@ fn a_silver_rewrite_and_a_merge_fence_each_other() {
     let merge = w.merge(epoch).unwrap();
     let lapsed = pause(&mut w);
     assert_eq!(w.refused(Command::CommitSilver(merge.clone())), ErrorCode::Fenced);
-    let (epoch, removed) = (w.claim_bucket(), vec![merge.delta.added[0].id]);
+    let epoch = w.claim_bucket();
+    let removed = vec![merge.delta.added[0].id];
     w.done(Command::CommitSilver(CommitSilver { epoch, ..merge }));
 
     let version = w.store.view().table(silver()).unwrap().version;
     let delta = SilverDelta { added: vec![w.file(0x31, 5)], removed, ..SilverDelta::default() };
     let rewrite = |epoch, version, rows| {
-        let (table, delta) = (silver(), delta.clone());
+        let table = silver();
+        let delta = delta.clone();
         let c = RewriteSilver { table, bucket: 0, epoch, version, delta, rows, receipt: None };
         Command::Rewrite(RewriteCommand::Silver(Box::new(c)))
     };

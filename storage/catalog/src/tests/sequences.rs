@@ -55,10 +55,12 @@ fn a_range_ends_where_single_steps_end() {
             {
                 let rule = SequenceRule { increment, min, max, cycles };
                 let start = SequencePosition { value: min + 2, is_called };
-                let (mut stepped, mut steps) = (start, 0);
+                let mut stepped = start;
+                let mut steps = 0;
                 for count in 1..30 {
                     if let Some(value) = rule.next(stepped) {
-                        (stepped, steps) = (SequencePosition { value, is_called: true }, steps + 1);
+                        stepped = SequencePosition { value, is_called: true };
+                        steps = steps + 1;
                     }
                     let mut moved = start;
                     let range = rule.take(&mut moved, count);

@@ -13,7 +13,8 @@ fn place(url: &str, server: &str, inode: Option<u64>) -> Place {
 }
 
 pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
-    let (here, copy) = (place("file:///a", "h", Some(1)), ClusterId(id(1)));
+    let here = place("file:///a", "h", Some(1));
+    let copy = ClusterId(id(1));
     let integrations = [
         Integration::Connector(tenant(), ConnectorId(id(2))),
         Integration::Sink(tenant(), ConnectorId(id(3))),

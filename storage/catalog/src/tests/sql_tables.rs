@@ -14,7 +14,8 @@ use crate::keyspace::{
 use crate::records::*;
 
 fn record(n: u8) -> TableRecord {
-    let (id, key) = (TableId(id(n.into())), format!("t{n}"));
+    let id = TableId(id(n.into()));
+    let key = format!("t{n}");
     TableRecord { id, key, definition: "{}".into(), version: 0 }
 }
 

@@ -31,7 +31,8 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
 #[test]
 fn a_crash_counts_once_and_only_until_the_shard_has_passed_its_batch() {
     let mut w = World::new();
-    let (file, (_, shard)) = (SourceInput::File(7), w.start_run());
+    let file = SourceInput::File(7);
+    let (_, shard) = w.start_run();
     for _ in 0..2 {
         w.done(crash(1, &[file, batch(shard, 0, 10)]));
     }

@@ -59,7 +59,8 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
 fn a_table_returns_until_its_first_record_is_erased() {
     let mut w = World::new();
     let (run, shard) = w.start_run();
-    let (epoch, bucket) = (w.claim(shard), w.claim_bucket());
+    let epoch = w.claim(shard);
+    let bucket = w.claim_bucket();
     let records = w.bronze(shard, epoch, run, 0, 10, 0);
     w.done(Command::CommitBronze(records));
     let merge = w.merge(bucket).unwrap();

@@ -82,7 +82,9 @@ proptest! {
     fn totals_are_exact_at_every_instant(
         counts in prop::collection::vec((1u32..4, 0u128..4), 16),
     ) {
-        let (mut w, mut counted, mut history) = (World::new(), BTreeSet::new(), Vec::new());
+        let mut w = World::new();
+        let mut counted = BTreeSet::new();
+        let mut history = Vec::new();
         for (day, period) in counts {
             w.done(count(day, period));
             counted.insert((day, period));
@@ -100,7 +102,9 @@ proptest! {
     fn a_tenant_grows_only_within_its_current_plan(
         steps in prop::collection::vec((0u8..4, 0u64..6), 16),
     ) {
-        let (mut w, mut limit, mut connectors) = (World::new(), None::<u64>, 1u64);
+        let mut w = World::new();
+        let mut limit = None::<u64>;
+        let mut connectors = 1u64;
         w.done(set_plan("small"));
         for (how, size) in steps {
             if how == 0 {

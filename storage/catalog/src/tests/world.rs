@@ -278,7 +278,8 @@ impl World {
             length: 9,
             cardinality: cardinality + 1,
         };
-        let (added, changes) = (vec![self.file(0x31, 1)], vec![self.file(0x32, 2)]);
+        let added = vec![self.file(0x31, 1)];
+        let changes = vec![self.file(0x32, 2)];
         let delta =
             SilverDelta { added, changes, deletion_vectors: vec![vector], ..Default::default() };
         let sources = vec![(TableId(id(0x33)), version)];

@@ -81,7 +81,8 @@ mod tests {
 
     #[test]
     fn keeps_an_hour_by_the_minute_and_a_day_by_the_hour() {
-        let (mut history, end) = (History::default(), 72 * 60);
+        let mut history = History::default();
+        let end = 72 * 60;
         for minute in 0..=end {
             history
                 .snapshots

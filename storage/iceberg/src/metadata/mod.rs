@@ -105,7 +105,8 @@ async fn write_with(
     files: &mut [SilverFile],
 ) -> Result<(IcebergMetadata, u32)> {
     let Request { store, target, read, .. } = *request;
-    let (table, directory) = (&target.table, target.name.iceberg_directory(&target.table));
+    let table = &target.table;
+    let directory = target.name.iceberg_directory(&target.table);
     let stored_schema = decode_schema(&table.name, &table.schema_ipc)?;
     let columns = match request.is_declared {
         true => schema::declared_columns(&stored_schema),

@@ -48,7 +48,8 @@ pub(super) fn resolve(
             name.value
         )));
     }
-    let (mut style, mut is_hidden) = (raw.style.clone(), raw.is_hidden);
+    let mut style = raw.style.clone();
+    let mut is_hidden = raw.is_hidden;
     let mut default_by = &raw.default_by;
     for extension in draft.extensions.iter().filter(|extension| extension.metric == raw.name) {
         let added = extension.style.clone();
@@ -198,7 +199,8 @@ impl<'a> Expansion<'a> {
         name: &str,
         timing: Timing,
     ) -> Result<Formula, String> {
-        let (drafts, own) = (self.drafts, self.draft);
+        let drafts = self.drafts;
+        let own = self.draft;
         let is_local = own.has_metric(name)
             || own.shape.columns.contains(name)
             || self.path.last().is_some_and(|user| is_builtin(&user.origin.pack));
@@ -239,7 +241,8 @@ impl<'a> Expansion<'a> {
     }
 
     fn add_gaps(&mut self, argument: &Sql, filter: Option<&str>, timing: Timing) {
-        let (draft, rows) = (self.draft, (self.other_model(), timing));
+        let draft = self.draft;
+        let rows = (self.other_model(), timing);
         let counts: Vec<_> = argument.columns.iter().filter_map(|c| draft.missing.get(c)).collect();
         if counts.is_empty() {
             let selected = filter.map(|filter| format!("({filter}) AND ")).unwrap_or_default();
@@ -280,7 +283,8 @@ impl<'a> Expansion<'a> {
     /// One grain allows all grains, and a join's key allows the columns that it supplies.
     fn restrict_dimensions(&mut self, raw: &RawMetric) -> Result<(), LineError> {
         let Some(listed) = &raw.dimensions else { return Ok(()) };
-        let (model, known) = (&self.draft.model, self.draft.dimensions());
+        let model = &self.draft.model;
+        let known = self.draft.dimensions();
         self.draft.require_dimensions(listed)?;
         let extensions = self.draft.extensions.iter().filter(|e| e.metric == raw.name);
         let listed = listed.iter().chain(extensions.flat_map(|e| &e.dimensions));

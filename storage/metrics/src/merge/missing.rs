@@ -35,7 +35,8 @@ pub(super) fn formula(gaps: &[(Rows, Gap)], metric: &Formula) -> Formula {
 }
 
 fn part((model, timing): Rows, gaps: &[&Gap]) -> Formula {
-    let (mut conditions, mut counts) = (Vec::new(), Vec::new());
+    let mut conditions = Vec::new();
+    let mut counts = Vec::new();
     for gap in gaps {
         match gap {
             Gap::Condition(sql) => conditions.push(sql.as_str()),

@@ -127,7 +127,8 @@ fn merge_once(active: &[&Source], all: &[Arc<Source>]) -> Definitions {
 
 /// Adds a join to its models. A built-in one skips those that are absent or the tenant's own.
 fn share_join(raw: &SharedJoin, drafts: &mut [Draft<'_>], all: &[Arc<Source>]) -> Vec<Fault> {
-    let (is_own, mut faults) = (!is_builtin(&raw.origin.pack), Vec::new());
+    let is_own = !is_builtin(&raw.origin.pack);
+    let mut faults = Vec::new();
     for name in &raw.models {
         let added = match drafts.iter_mut().find(|draft| draft.model.name == name.value) {
             Some(draft) if is_own || is_builtin(&draft.model.origin.pack) => {

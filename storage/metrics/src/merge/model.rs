@@ -236,7 +236,8 @@ impl Draft<'_> {
 
     fn add_join(&mut self, raw: &RawJoin, joined: &Shape) -> Result<(), LineError> {
         let table = raw.table.name.clone();
-        let (mut on, mut take) = (Vec::new(), Vec::new());
+        let mut on = Vec::new();
+        let mut take = Vec::new();
         for (theirs, ours) in &raw.on {
             joined.require(&table, theirs).map_err(|why| {
                 ours.error(format!("`on` has the form {{JOINED_COLUMN: MODEL_COLUMN}}, and {why}"))
@@ -269,7 +270,8 @@ impl Draft<'_> {
             return Err(raw.origin.error(format!("a model can have at most {MAX_JOINS} joins")));
         }
         // The models that read a pack's tables are planned before it is pinned.
-        let (pack, table) = (&raw.origin.pack, &raw.join.table.name);
+        let pack = &raw.origin.pack;
+        let table = &raw.join.table.name;
         if !sources.iter().any(|source| source.name == *pack && source.defines(table)) {
             return Err(raw.origin.error(format!("{table} is not a table of this pack")));
         }
@@ -285,7 +287,8 @@ impl Draft<'_> {
             let taken = joins.flat_map(|join| &join.take).filter(|(_, theirs)| theirs == column);
             let own = (self.model.table == *table).then_some(*column);
             for name in taken.map(|(name, _)| name.as_str()).chain(own) {
-                let (value, zone) = (quote::identifier(name), quote::literal(zone));
+                let value = quote::identifier(name);
+                let zone = quote::literal(zone);
                 let utc = format!("({value} AT TIME ZONE 'UTC')");
                 let sql = format!(
                     "CASE WHEN {utc} = date_trunc('day', {utc}) THEN {utc} AT TIME ZONE {zone} \
@@ -314,7 +317,8 @@ impl Draft<'_> {
             else {
                 continue;
             };
-            let (name, sql) = (&dimension.name.value, self.located_sql(expression)?);
+            let name = &dimension.name.value;
+            let sql = self.located_sql(expression)?;
             if !self.shape.columns.insert(name.clone()) {
                 let message = format!("the model already has a column {name}; use another name");
                 return Err(dimension.name.error(message));

@@ -212,7 +212,8 @@ pub(super) fn find<'a>(
     model: Option<&str>,
     name: &str,
 ) -> Result<(usize, &'a RawMetric), String> {
-    let (mut searched, mut found) = (Vec::new(), Vec::new());
+    let mut searched = Vec::new();
+    let mut found = Vec::new();
     for (at, draft) in drafts.iter().enumerate() {
         if model.is_none_or(|model| draft.model.name == model) {
             searched.push(draft);

@@ -74,7 +74,8 @@ impl Vocabulary<'_> {
     /// Returns the condition for `subject IN (candidates)` if a candidate is a word.
     fn any_of(&self, subject: &Expr, candidates: &[&Expr]) -> Result<Option<String>, String> {
         let Some(column) = column(subject) else { return Ok(None) };
-        let (mut conditions, mut others) = (Vec::new(), Vec::new());
+        let mut conditions = Vec::new();
+        let mut others = Vec::new();
         for candidate in candidates {
             match literal(candidate).map(|value| self.meaning(&column, &value)).transpose()? {
                 Some(Some(condition)) => conditions.push(format!("({})", condition.text)),

@@ -238,7 +238,8 @@ impl Parser<'_> {
         if self.rest.len() == 1 || aggregate(next).is_some() || is_qualified {
             return Ok(condition);
         }
-        let (text, op) = (condition.text, op.symbol());
+        let text = condition.text;
+        let op = op.symbol();
         Err(format!(
             "`{op}` after `WHERE {text}` is ambiguous; add parentheses: `WHERE ({text} {op} ...)` \
              continues the condition, and `(... WHERE {text}) {op} ...` applies to the aggregate"
@@ -247,7 +248,8 @@ impl Parser<'_> {
 
     /// Reads SQL up to a comma, an unmatched bracket or, optionally, an operator outside brackets.
     fn sql(&mut self, what: &str, stop_at_operator: bool) -> Result<Sql, String> {
-        let (mut depth, mut end) = (0_usize, 0_usize);
+        let mut depth = 0_usize;
+        let mut end = 0_usize;
         for token in self.rest {
             match token {
                 Token::LParen | Token::LBracket => depth += 1,

@@ -213,7 +213,8 @@ impl Parsed {
                 node.names_at("models")?.ok_or_else(|| node.error("`models` is required"))?;
             self.joins.push(SharedJoin { origin: file.at(node.line), models, join });
         }
-        let (models, metrics) = (root.list_at("models")?, root.list_at("metrics")?);
+        let models = root.list_at("models")?;
+        let metrics = root.list_at("metrics")?;
         if let Some(node) = models.get(MAX_MODELS - self.models.len()) {
             return Err(node.error(format!("a pack can define at most {MAX_MODELS} models")));
         }
@@ -267,7 +268,8 @@ fn calendar(node: &Node) -> Result<Calendar, LineError> {
 fn model(file: &Origin, node: &Node) -> Result<RawModel, LineError> {
     node.expect_keys("each entry", MODEL_KEYS)?;
     let name = node.required("name", values::name)?;
-    let (time, step) = (node.optional("time", text)?, node.optional("step", values::step)?);
+    let time = node.optional("time", text)?;
+    let step = node.optional("step", values::step)?;
     if let (None, Some(step)) = (&time, &step) {
         return Err(step.error("`step` requires `time`"));
     }

@@ -60,7 +60,8 @@ impl Question {
             add("by", "by", &self.by);
             add("from", "to", &[from, to]);
         } else {
-            let (Dates { range, from, to }, total) = (self.dates.clone(), vec![TOTAL.to_owned()]);
+            let Dates { range, from, to } = self.dates.clone();
+            let total = vec![TOTAL.to_owned()];
             add("by", "split", if self.by.is_empty() { &total } else { &self.by });
             add("range", "range", &[range]);
             add("from", "to", &[from, to]);

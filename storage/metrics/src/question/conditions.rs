@@ -132,7 +132,8 @@ impl Bound {
     }
 
     fn with_first_days(&self, sql: &str) -> Result<String, Error> {
-        let (mut is_changed, mut error) = (false, None);
+        let mut is_changed = false;
+        let mut error = None;
         let visited = visit_compared(sql, &mut |Compared { column, text, .. }| match self
             .stored(column, text)
         {

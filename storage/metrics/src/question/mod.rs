@@ -147,7 +147,9 @@ impl Question {
     /// Resolves the metrics. Other mistakes are reported by the methods that return SQL, so that a
     /// form can still show the question.
     pub fn bind(mut self, outline: Outline) -> Result<Bound, Error> {
-        let (first, model, mut metrics) = (self.first_metric()?, &outline.model, Vec::new());
+        let first = self.first_metric()?;
+        let model = &outline.model;
+        let mut metrics = Vec::new();
         for name in &self.metrics {
             let found = outline.metric(name).ok_or_else(|| {
                 invalid(format!(

@@ -139,7 +139,9 @@ impl Period {
 
     /// Returns the SQL condition that selects it.
     pub fn condition(self) -> String {
-        let (grain, first, last) = (self.grain.name(), self.first, self.last);
+        let grain = self.grain.name();
+        let first = self.first;
+        let last = self.last;
         match first == last {
             true => format!("{grain} = '{first}'"),
             false => format!("{grain} BETWEEN '{first}' AND '{last}'"),

@@ -72,7 +72,8 @@ impl Bound {
         if keys.is_empty() {
             return Ok(sql);
         }
-        let (keys, order) = (keys.join(", "), order.join(", "));
+        let keys = keys.join(", ");
+        let order = order.join(", ");
         let keyword = if having.is_empty() { "" } else { "\nHAVING " };
         Ok(format!("{sql}\nGROUP BY {keys}{keyword}{having}\nORDER BY {order}"))
     }
@@ -92,7 +93,8 @@ impl Bound {
     /// Selects the values of a dimension that contain some text, regardless of the filters.
     pub fn values(&self, dimension: &str, containing: &str) -> Result<String, Error> {
         self.require(dimension)?;
-        let (column, text) = (quote::identifier(dimension), quote::literal(containing.trim()));
+        let column = quote::identifier(dimension);
+        let text = quote::literal(containing.trim());
         Ok(format!(
             "SELECT {column} FROM {} \
              WHERE strpos(lower(coalesce(CAST({column} AS TEXT), '')), lower({text})) > 0 \
@@ -115,7 +117,8 @@ impl Bound {
     }
 
     pub(crate) fn sorted(&self, sort: Sort) -> Vec<String> {
-        let (by, first) = (&self.question.by, &self.metrics[0]);
+        let by = &self.question.by;
+        let first = &self.metrics[0];
         let is_ranked = match sort {
             Sort::Defined => first.style.order.is_some(),
             Sort::Ranked => by.len() == 1,

@@ -34,7 +34,8 @@ impl Dates {
 impl Bound {
     /// Describes the whole question, as in "MRR by Month, last year, where Customer is Alder".
     pub fn words(&self) -> String {
-        let (question, label) = (&self.question, |name: &String| self.outline.field(name).label);
+        let question = &self.question;
+        let label = |name: &String| self.outline.field(name).label;
         let mut subject = list(self.metrics.iter().map(|metric| label(&metric.name)), "and");
         if !question.by.is_empty() {
             subject = format!("{subject} by {}", list(question.by.iter().map(label), "and"));

@@ -71,7 +71,8 @@ fn check_period(key: &str, range: &str) -> Result<(), String> {
 fn check_fragment(key: &str, sql: &str) -> Result<Token, String> {
     let tokens = Tokenizer::new(&PostgreSqlDialect {}, sql).tokenize();
     let tokens = tokens.map_err(|e| format!("`{key}`: {e}"))?;
-    let (mut depth, unbalanced) = (0_usize, || format!("`{key}` has unbalanced parentheses"));
+    let mut depth = 0_usize;
+    let unbalanced = || format!("`{key}` has unbalanced parentheses");
     for token in &tokens {
         match token {
             Token::LParen => depth += 1,
@@ -193,7 +194,8 @@ impl Block {
     }
 
     fn check_shape(&self) -> Result<(), String> {
-        let (by, is_single) = (self.by.len(), self.metrics.len() <= 1);
+        let by = self.by.len();
+        let is_single = self.metrics.len() <= 1;
         let (fits, needed) = match self.show {
             Show::Figure => (by == 0, "no `by`"),
             Show::Lines | Show::Bars => (

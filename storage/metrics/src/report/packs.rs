@@ -127,7 +127,8 @@ pub fn check(
     let old = stored.remove(pack.name()).unwrap_or_default();
     let mut faults = Vec::new();
     for (count, file) in own.into_iter().enumerate() {
-        let (path, is_new) = (&file.0, !old.contains(file));
+        let path = &file.0;
+        let is_new = !old.contains(file);
         let mut fault = |line: u32, message: String| {
             faults.push(PackFault { file: path.clone(), line, message });
         };

@@ -86,7 +86,8 @@ impl Report {
     pub fn select<T: AsRef<str>>(&self, period: &str, filters: &[T]) -> Result<Selection, Error> {
         let filters = Question::default().filtered(filters).filters;
         if let Some(other) = filters.iter().find(|own| !self.filters.contains(&own.dimension)) {
-            let (title, name) = (&self.title, &other.dimension);
+            let title = &self.title;
+            let name = &other.dimension;
             return Err(invalid(match self.filters.join(", ").as_str() {
                 "" => format!("the report {title} has no filters"),
                 all => format!("{name} is not a filter of the report {title}; available: {all}"),
@@ -195,7 +196,8 @@ impl Block {
     pub fn ask(&self, outline: Outline, selection: &Selection) -> Result<BlockQuery, Error> {
         let own = self.question().ok_or_else(|| invalid("the block has no metrics"))?;
         let own = own.bind(outline)?;
-        let (mut question, mut notices) = (own.question.clone(), Vec::new());
+        let mut question = own.question.clone();
+        let mut notices = Vec::new();
         question.known_at.clone_from(&selection.known_at);
         question.dates = self.dates(selection);
         if self.period.is_empty() && own.grain().is_none() && question.dates != Dates::default() {
@@ -221,7 +223,8 @@ impl Block {
         let keys = Vec::from_iter(self.zeros_last(&bound).into_iter().chain(self.keys(&bound)?));
         let mut sql = bound.select_groups(&measures, &self.having(&bound), &keys)?;
         sql.extend(self.limit.map(|limit| format!("\nLIMIT {}", limit + 1)));
-        let (trend, dates) = (self.trend_of(&bound, selection)?, bound.question.dates.clone());
+        let trend = self.trend_of(&bound, selection)?;
+        let dates = bound.question.dates.clone();
         Ok(BlockQuery {
             sql,
             zone: None,
@@ -235,7 +238,8 @@ impl Block {
 
     /// Returns the query of a block that has `sql` or `table`.
     pub fn select(&self, calendar: &Calendar, selection: &Selection) -> Result<BlockQuery, Error> {
-        let (mut dates, mut notices) = (self.dates(selection), Vec::new());
+        let mut dates = self.dates(selection);
+        let mut notices = Vec::new();
         if self.time.is_empty() && dates != Dates::default() {
             dates = Dates::default();
             notices.push(NO_PERIOD.to_owned());
@@ -263,7 +267,8 @@ impl Block {
         if !selection.known_at.is_empty() {
             notices.push("Shows the data as it is known now".to_owned());
         }
-        let (sql, zone) = (self.rows(&conditions), Some(calendar.zone.clone()));
+        let sql = self.rows(&conditions);
+        let zone = Some(calendar.zone.clone());
         Ok(BlockQuery { sql, zone, bound: None, trend: None, dates, limit: self.limit, notices })
     }
 
@@ -273,7 +278,8 @@ impl Block {
         let Some(bound) = query.bound.as_ref().filter(|_| self.omits_zeros) else { return false };
         let is_zero =
             |value: &Option<String>| value.as_ref().is_some_and(|v| v.parse() == Ok(0.0_f64));
-        let (count, keys) = (rows.len(), bound.question.by.len());
+        let count = rows.len();
+        let keys = bound.question.by.len();
         rows.retain(|row| {
             keys == 0 || !row.iter().skip(keys).take(bound.metrics.len()).all(is_zero)
         });
@@ -352,7 +358,8 @@ impl Block {
         if self.order.is_empty() {
             return Ok(bound.sorted(Sort::Ranked));
         }
-        let (mut keys, mut rest) = (Vec::new(), bound.question.by.clone());
+        let mut keys = Vec::new();
+        let mut rest = bound.question.by.clone();
         for (name, descends) in self.order.iter().map(|key| sort_key(key)) {
             require_column(bound, "order", name)?;
             rest.retain(|other| other != name);

@@ -11,7 +11,8 @@ const WIN_RATE: &str = "{COUNT(*) WHERE outcome = 'won' / COUNT(*) WHERE (CASE W
 
 fn builtin(name: &str) -> Arc<Source> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../packs").join(name);
-    let (mut pending, mut files) = (vec![root.clone()], Vec::new());
+    let mut pending = vec![root.clone()];
+    let mut files = Vec::new();
     while let Some(path) = pending.pop() {
         if path.is_dir() {
             pending.extend(fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()));

@@ -31,7 +31,8 @@ pub(crate) fn counting_scans(
     plan: Arc<dyn ExecutionPlan>,
     total: Arc<AtomicU64>,
 ) -> SendableRecordBatchStream {
-    let (schema, mut plan) = (rows.schema(), Some(plan));
+    let schema = rows.schema();
+    let mut plan = Some(plan);
     let end = futures::stream::poll_fn(move |_| {
         total.fetch_add(plan.take().map_or(0, |plan| scanned_rows(&plan)), Ordering::Relaxed);
         Poll::Ready(None)

@@ -81,7 +81,8 @@ impl ExecutionPlan for PausingExec {
         partition: usize,
         context: Arc<TaskContext>,
     ) -> DfResult<SendableRecordBatchStream> {
-        let (mut batches, mut gate) = (self.step.execute(partition, context)?, self.share.gate());
+        let mut batches = self.step.execute(partition, context)?;
+        let mut gate = self.share.gate();
         // Check on every poll, because an operator may be polled many times per batch.
         let batches = futures::stream::poll_fn(move |context| {
             ready!(gate.poll_open(context));

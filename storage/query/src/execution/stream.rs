@@ -111,10 +111,8 @@ impl QueryStream {
         cancel: CancelGuard,
     ) -> Self {
         let schema = client_schema(&inner.schema());
-        let (deadline, spill_check) = (
-            Box::pin(tokio::time::sleep(timeout)),
-            interval_at(Instant::now() + SPILL_CHECK_INTERVAL, SPILL_CHECK_INTERVAL),
-        );
+        let deadline = Box::pin(tokio::time::sleep(timeout));
+        let spill_check = interval_at(Instant::now() + SPILL_CHECK_INTERVAL, SPILL_CHECK_INTERVAL);
         Self {
             inner: Some(inner),
             schema,

@@ -85,8 +85,8 @@ impl Relation {
         spool: Arc<Spool>,
         is_mart: bool,
     ) -> Result<Self, Error> {
-        let (schema, reads) =
-            (planner.schema(&planned).await?, catalog::tables_read(planned.plan())?);
+        let schema = planner.schema(&planned).await?;
+        let reads = catalog::tables_read(planned.plan())?;
         let defaults = schema.fields().iter().filter_map(|field| {
             let default = match is_mart && planned.has_dates(field.name()) {
                 true => declared::dates::marker(planned.has_mixed_midnights(field.name())),

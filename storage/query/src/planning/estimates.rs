@@ -47,7 +47,8 @@ struct Cost {
 
 impl Report {
     fn add(&mut self, plan: &Plan, depth: usize) -> Cost {
-        let (line, mut cost) = (self.lines.len(), Cost::default());
+        let line = self.lines.len();
+        let mut cost = Cost::default();
         self.lines.push(String::new());
         for input in plan.children() {
             let input = self.add(input, depth + 1);

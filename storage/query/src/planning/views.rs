@@ -287,7 +287,8 @@ pub(crate) fn positions(view: &SavedView, output: &DFSchema) -> Result<Vec<usize
 
 /// Applies the limits of one statement to a view together with the views that it expands.
 pub(crate) fn check_text(views: &Views, name: &str) -> Result<(), Error> {
-    let (mut expanded, mut pending) = (BTreeMap::new(), vec![name]);
+    let mut expanded = BTreeMap::new();
+    let mut pending = vec![name];
     while let Some(key) = pending.pop() {
         let view = views.all.get(key).filter(|view| key == name || !view.is_stored());
         let view = view.and_then(|view| view.as_view());

@@ -56,7 +56,8 @@ impl SegmentTable {
             return self.index.chunks(segment, false, &self.schema).await;
         };
         blocking(move || {
-            let (mut texts, mut numbers) = (Vec::new(), Vec::new());
+            let mut texts = Vec::new();
+            let mut numbers = Vec::new();
             self.index.vectors().read(segment, &mut texts, &mut numbers)?;
             cast_to(&vectors::batch(texts, numbers, width)?, &self.schema)
         })

@@ -75,7 +75,8 @@ impl IndexedRows {
     fn of_gold(mut self, index: &SearchIndex) -> Result<Self, Error> {
         let mut parts = Vec::new();
         for name in &index.key {
-            let (column, kind) = (self.column(name), self.type_of(name)?.clone());
+            let column = self.column(name);
+            let kind = self.type_of(name)?.clone();
             let plain = match kind {
                 _ if kind.is_string() => Some(PlainKey::Text(column.clone())),
                 _ if kind.is_integer() => Some(PlainKey::Integer(column.clone())),
@@ -92,7 +93,8 @@ impl IndexedRows {
             }
             parts.push(format!("coalesce({text}, '{NULL}')"));
         }
-        (self.scope, self.key) = ("''".to_owned(), format!("({})", parts.join(" || '/' || ")));
+        self.scope = "''".to_owned();
+        self.key = format!("({})", parts.join(" || '/' || "));
         let mut typed = index.clone();
         for column in &mut typed.text {
             column.is_list = match self.type_of(&column.name)? {

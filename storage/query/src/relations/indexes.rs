@@ -90,12 +90,14 @@ impl Scope {
 
     /// Opens an index. Returns `None` if it does not exist or is not built yet.
     pub(crate) async fn search_index(&self, name: &str) -> Result<Option<OpenIndex>> {
-        let (scope, name) = (self.clone(), name.to_owned());
+        let scope = self.clone();
+        let name = name.to_owned();
         let [chunks, of_vectors] = in_catalog(move || scope.stored_tables(&name)).await?;
         let Some(Stored { definition: Some(definition), files, is_current }) = chunks else {
             return Ok(None);
         };
-        let (mut model, mut vectors) = (None, Vec::new());
+        let mut model = None;
+        let mut vectors = Vec::new();
         if let (Some(wanted), Some(stored)) = (&definition.model, of_vectors) {
             let live = stored.definition.and_then(|d| d.model).unwrap_or_else(|| wanted.clone());
             vectors = stored.files;

@@ -188,7 +188,8 @@ impl KeyCache {
             let scope = shared.or_else(|| connectors.get(&connector).cloned());
             scopes.entry(stream).or_default().extend(scope);
         }
-        let (tables, mut out) = (catalog.view().tables(tenant)?, HashMap::new());
+        let tables = catalog.view().tables(tenant)?;
+        let mut out = HashMap::new();
         for table in tables.into_iter().filter(|table| table.layer == Layer::Silver) {
             let Some(hash) = &table.pack else { continue };
             let keys = self.of(catalog, hash)?;

@@ -76,7 +76,8 @@ impl Reads {
     /// Moves the snapshot to the latest version if every table that was read is the same there. The
     /// transaction then behaves as if it had begun at that version.
     pub fn move_snapshot(&self, catalog: &Catalog, tenant: TenantId) -> Result<(), Error> {
-        let (mut state, view) = (self.0.lock(), catalog.view());
+        let mut state = self.0.lock();
+        let view = catalog.view();
         for table in state.seen.values() {
             if !table.holds(&view, tenant)? {
                 return Ok(());
@@ -116,7 +117,8 @@ impl Reads {
             return Ok(());
         }
         let views = scope.saved_views()?;
-        let (mut state, catalog) = (self.0.lock(), scope.catalog.view());
+        let mut state = self.0.lock();
+        let catalog = scope.catalog.view();
         state.has_lock = has_lock;
         for (schema, name) in relations.iter().filter_map(|relation| relation.split_once('.')) {
             let Some(layer) = SEARCH.into_iter().find(|layer| layer.as_str() == schema) else {

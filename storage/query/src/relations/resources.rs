@@ -244,7 +244,8 @@ impl Resources {
 
     /// Deletes expired and erased data from the caches of rows. Called periodically by the node.
     pub(crate) async fn sweep_caches(&self) {
-        let (disk, columns) = (Arc::clone(&self.node.disk_cache), Arc::clone(&self.node.columns));
+        let disk = Arc::clone(&self.node.disk_cache);
+        let columns = Arc::clone(&self.node.columns);
         let sweep = move || {
             columns.sweep();
             disk.sweep();

@@ -54,7 +54,8 @@ fn in_saved(key: &str, view: &Heading, name: String, columns: Vec<String>) -> Ke
 
 /// Returns the primary keys of the tables with this name, in any schema.
 pub(crate) fn primary_keys(scope: &Scope, table: &str) -> Result<Vec<KeyListing>, Error> {
-    let (views, columns) = (scope.saved_views()?, scope.primary_key(Layer::Silver, table)?);
+    let views = scope.saved_views()?;
+    let columns = scope.primary_key(Layer::Silver, table)?;
     let mut keys = Vec::new();
     keys.extend((!columns.is_empty()).then(|| in_silver(table, format!("{table}_pkey"), columns)));
     for (key, view) in &views.all {
@@ -73,7 +74,8 @@ pub(crate) fn primary_keys(scope: &Scope, table: &str) -> Result<Vec<KeyListing>
 
 /// Returns the foreign keys of packs, which are not enforced, and those of SQL tables.
 pub(crate) fn references(scope: &Scope) -> Result<Vec<ReferenceListing>, Error> {
-    let (views, mut all) = (scope.saved_views()?, Vec::new());
+    let views = scope.saved_views()?;
+    let mut all = Vec::new();
     for own in scope.foreign_keys()? {
         all.push(ReferenceListing {
             from: in_silver(

@@ -73,7 +73,8 @@ fn listing(scope: &Scope, relation: &Relation, with_columns: bool) -> Result<Tab
         _ if relation.query().is_some() => "VIEW",
         _ => "TABLE",
     };
-    let (schema, name) = (relation.schema.clone(), relation.name.clone());
+    let schema = relation.schema.clone();
+    let name = relation.name.clone();
     let is_sql_table = relation.view.as_ref().is_some_and(|view| view.is_table());
     Ok(TableListing { schema, name, kind, is_sql_table, columns: Schema::new(fields) })
 }

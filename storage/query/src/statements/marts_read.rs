@@ -43,7 +43,8 @@ pub(crate) async fn of_query(caller: &Planner, sql: &Sql) -> Result<Vec<(Layer, 
         }
     }
     let planned = caller.with_empty_marts()?.plan_statement(sql).await?;
-    let (views, mut found) = (scope.saved_views()?, BTreeSet::new());
+    let views = scope.saved_views()?;
+    let mut found = BTreeSet::new();
     for (layer, name) in catalog::tables_read(planned.plan())? {
         if layer == Layer::Silver {
             let awaited = scope.catalog.view().rebuilding(scope.tenant, &name)?;

@@ -46,15 +46,18 @@ pub(crate) async fn schema_with_origins(
     planner: &Planner,
     planned: &Planned,
 ) -> Result<SchemaRef, Error> {
-    let (schema, plan) = (planner.schema(planned).await?, planned.plan());
+    let schema = planner.schema(planned).await?;
+    let plan = planned.plan();
     if planned.reads_nothing()? || plan.schema().fields().len() != schema.fields().len() {
         return Ok(schema);
     }
-    let (views, mut listed) = (planner.scope.saved_views()?, HashMap::new());
+    let views = planner.scope.saved_views()?;
+    let mut listed = HashMap::new();
     let mut fields: Vec<Field> = schema.fields().iter().map(|f| f.as_ref().clone()).collect();
     for (at, field) in fields.iter_mut().enumerate() {
         let Some(Found { relation, columns, name }) = trace(plan, at, &views) else { continue };
-        let (layer, key) = (relation.0, relation.1.as_str());
+        let layer = relation.0;
+        let key = relation.1.as_str();
         let view = views.all.get(key).filter(|_| layer == Layer::Gold);
         let (within, table) = view.map_or((layer.as_str(), key), |view| view.address(key));
         let oid = oid_of(within, table);
@@ -95,7 +98,8 @@ fn trace<'a>(mut plan: &'a LogicalPlan, mut at: usize, views: &Views) -> Option<
             }
             // A view is inlined under its name.
             LogicalPlan::SubqueryAlias(node) => {
-                let (key, names) = (node.alias.table(), fields.iter().map(|field| field.name()));
+                let key = node.alias.table();
+                let names = fields.iter().map(|field| field.name());
                 if views.all.get(key).is_some_and(|v| v.columns.iter().map(|c| &c.0).eq(names)) {
                     let columns = Arc::clone(node.schema.inner());
                     return Some(Found { relation: (Layer::Gold, key.to_owned()), columns, name });

@@ -61,7 +61,9 @@ pub(crate) async fn passport(
 /// Returns whether an input of a Gold mart, or of an upstream mart, was first written after the
 /// mart's last build. The build has no record of such an input.
 async fn has_new_input(scope: &Scope, name: &str) -> std::result::Result<bool, Error> {
-    let (tenant, mut pending, mut seen) = (scope.tenant, vec![name.to_owned()], HashSet::new());
+    let tenant = scope.tenant;
+    let mut pending = vec![name.to_owned()];
+    let mut seen = HashSet::new();
     while let Some(name) = pending.pop() {
         let name = marts::days::base(Layer::Gold, &name);
         let found = scope.definition(Layer::Gold, name)?.filter(|_| seen.insert(name.to_owned()));

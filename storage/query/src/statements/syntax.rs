@@ -80,7 +80,8 @@ impl<'a> Syntax<'a, '_> {
 
     pub fn identifier(&mut self) -> Result<String, Error> {
         let name = name_of(self.peek(0)).ok_or_else(|| self.expected("a name"))?;
-        let (start, span) = (self.mark(), self.parser.next_token().span);
+        let start = self.mark();
+        let span = self.parser.next_token().span;
         if span == Span::empty() || self.parser.peek_token_ref().span != span {
             return Ok(name);
         }
@@ -162,7 +163,8 @@ impl<'a> Syntax<'a, '_> {
     /// Consumes a pair of parentheses and returns their content, which is parsed when it is planned.
     pub fn enclosed(&mut self) -> Result<&'a str, Error> {
         self.require_symbol(&Token::LParen)?;
-        let (start, mut depth) = (self.mark(), 0_usize);
+        let start = self.mark();
+        let mut depth = 0_usize;
         loop {
             match self.peek(0) {
                 Token::RParen if depth == 0 => break,

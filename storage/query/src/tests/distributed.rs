@@ -160,7 +160,8 @@ async fn answer(session: &QuerySession, sql: &str) -> Result<String, Error> {
 #[tokio::test]
 async fn three_nodes_return_the_rows_of_one() {
     let cluster = Cluster::new().await;
-    let (one, three) = (cluster.session("never"), cluster.session("always"));
+    let one = cluster.session("never");
+    let three = cluster.session("always");
     let mut wrong = Vec::new();
     for sql in QUERIES.iter().map(|sql| sql.replace("$t", "opportunity")) {
         // This never retries, so it shows that the stages themselves succeed.

@@ -119,7 +119,8 @@ impl Lake {
             Arc::new(ManifestCache::new(1_000)),
         );
         let lake = Self { catalog, store: objects, vectors, engine, _dir: dir };
-        let (tenant, user) = (TenantId::generate(), UserId::generate());
+        let tenant = TenantId::generate();
+        let user = UserId::generate();
         lake.propose(Command::InitCluster {
             id: ClusterId::generate(),
             key_fingerprint: "f".into(),

@@ -147,7 +147,8 @@ async fn manifest_and_catalog_files_are_each_listed_once() {
 #[tokio::test]
 async fn a_commit_filter_prunes_files() {
     let field = Field::new("_change_commit", DataType::Int64, false);
-    let (lake, schema) = (Lake::new().await, Arc::new(Schema::new(vec![field])));
+    let lake = Lake::new().await;
+    let schema = Arc::new(Schema::new(vec![field]));
     let mut t = lake.tenant("acme", Arc::clone(&schema)).await;
     let mut files = Vec::new();
     for commits in [0..10, 10..20, 20..30] {

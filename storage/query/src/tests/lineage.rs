@@ -8,8 +8,8 @@ const COMMITS: i64 = 300;
 #[tokio::test]
 async fn every_edge_is_shown_and_can_be_paged_through() {
     let lake = Lake::new().await;
-    let (mut t, mut other) =
-        (lake.tenant("acme", schema()).await, lake.tenant("other", schema()).await);
+    let mut t = lake.tenant("acme", schema()).await;
+    let mut other = lake.tenant("other", schema()).await;
     for i in 0..COMMITS {
         lake.quality(&mut t, &[("opportunity", true)]).await;
         if i % 50 == 0 {
@@ -34,7 +34,8 @@ async fn every_edge_is_shown_and_can_be_paged_through() {
             ints(&lake, &t, &format!("SELECT count(*) FROM system.lineage WHERE {filter}")).await;
         assert_eq!(found, [expected], "{filter}");
     }
-    let (mut before, mut paged) = (i64::MAX, Vec::new());
+    let mut before = i64::MAX;
+    let mut paged = Vec::new();
     loop {
         let sql = format!(
             "SELECT commit_seq FROM system.lineage WHERE commit_seq < {before} ORDER BY commit_seq DESC LIMIT 100"

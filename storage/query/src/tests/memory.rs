@@ -140,7 +140,8 @@ async fn idle_tenant_runtimes_are_dropped() {
     let asking = lake.tenant("other", schema()).await;
     assert_eq!(ints(&lake, &idle, "SELECT 1").await, [1]);
     let session = lake.engine.session(asking.id, None).unwrap();
-    let (now, hour) = (std::time::Instant::now(), Duration::from_secs(3_600));
+    let now = std::time::Instant::now();
+    let hour = Duration::from_secs(3_600);
     assert_eq!(lake.engine.drop_idle(now), 2);
     assert_eq!(lake.engine.drop_idle(now + hour), 1, "a session holds its tenant's share");
     drop(session);

@@ -73,7 +73,8 @@ impl<'a> Keywords<'a> {
 
     /// Parses a user's query. An unpaired quote is ignored.
     pub fn parse(text: &'a str) -> Self {
-        let (mut query, analyzer) = (Self::plain(text), &mut Analyzer::default());
+        let mut query = Self::plain(text);
+        let analyzer = &mut Analyzer::default();
         let normalized = normalize(text);
         let all = tokens(&normalized);
         let is_literal = all.len() == 1 || query.terms.is_empty();

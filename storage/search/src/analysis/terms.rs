@@ -111,9 +111,11 @@ impl Token<'_> {
 
 /// Splits normalized text into tokens.
 pub(super) fn tokens(text: &str) -> Vec<Token<'_>> {
-    let (mut tokens, mut end) = (Vec::new(), 0);
+    let mut tokens = Vec::new();
+    let mut end = 0;
     while let Some(gap) = text[end..].find(char::is_alphanumeric) {
-        let (before, start) = (&text[end..end + gap], end + gap);
+        let before = &text[end..end + gap];
+        let start = end + gap;
         let mut words = vec![first_word(&text[start..])];
         let is_ending =
             before == "'" && matches!(words[0], "s" | "t" | "d" | "m" | "ll" | "re" | "ve");
@@ -193,7 +195,8 @@ impl Analyzer {
     /// Returns the terms of a text, separated by spaces.
     pub(crate) fn terms(&mut self, text: &str) -> String {
         let text = normalize(text);
-        let (mut terms, mut additional) = (String::with_capacity(text.len()), Vec::new());
+        let mut terms = String::with_capacity(text.len());
+        let mut additional = Vec::new();
         for token in tokens(&text) {
             for &word in &token.words {
                 if let Some(term) = self.cache.get(word) {

@@ -72,8 +72,10 @@ mod tests {
 
     #[test]
     fn a_refused_text_is_skipped_then_retried_last_and_reported_once() {
-        let (refusals, now) = (Refusals::default(), Instant::now());
-        let (key, later) = ((TenantId::generate(), "a".into(), "1".into()), now + RETRY_AFTER);
+        let refusals = Refusals::default();
+        let now = Instant::now();
+        let key = (TenantId::generate(), "a".into(), "1".into());
+        let later = now + RETRY_AFTER;
         let sent = |mut missing: Vec<i64>, at| {
             refusals.skip(&key, &mut missing, |id| *id, at);
             missing

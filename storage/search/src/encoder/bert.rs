@@ -69,7 +69,8 @@ impl Weights<'_> {
         let one = |part| self.numbers(&format!("{name}.LayerNorm.{part}"), &[config.hidden_size]);
         // Early BERT models use the names `gamma` and `beta`.
         let either = |part, old| one(part).or_else(|why| one(old).map_err(|_| why));
-        let (weight, bias) = (either("weight", "gamma")?, either("bias", "beta")?);
+        let weight = either("weight", "gamma")?;
+        let bias = either("bias", "beta")?;
         Ok(Norm { weight, bias, epsilon: config.layer_norm_eps })
     }
 }
@@ -124,7 +125,8 @@ struct Layer {
 
 impl Layer {
     fn new(config: &Config, weights: &Weights<'_>, number: usize) -> Result<Self, String> {
-        let (size, inner) = (config.hidden_size, config.intermediate_size);
+        let size = config.hidden_size;
+        let inner = config.intermediate_size;
         let name = |part: &str| format!("encoder.layer.{number}.{part}");
         let own = |part: &str| weights.linear(&name(&format!("attention.{part}")), size, size);
         Ok(Self {
@@ -184,7 +186,8 @@ impl Bert {
         let file = SafeTensors::deserialize(file).map_err(|e| e.to_string())?;
         let is_within = file.tensor("bert.embeddings.word_embeddings.weight").is_ok();
         let weights = Weights { file, prefix: if is_within { "bert." } else { "" } };
-        let (size, heads) = (config.hidden_size, config.num_attention_heads);
+        let size = config.hidden_size;
+        let heads = config.num_attention_heads;
         if size.checked_rem(heads) != Some(0) {
             return Err(format!("hidden size {size} is not divisible by {heads} attention heads"));
         }

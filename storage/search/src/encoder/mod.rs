@@ -156,7 +156,8 @@ impl Encoder {
     /// Returns `InvalidArgument` if the tokenizer does not match the weights.
     pub fn vectors(&self, texts: &[String]) -> Result<Vec<Vec<f32>>, Error> {
         let windows = self.windows(texts)?;
-        let (mut sums, mut scratch) = (vec![Vec::new(); texts.len()], Scratch::default());
+        let mut sums = vec![Vec::new(); texts.len()];
+        let mut scratch = Scratch::default();
         let mut rest = windows.as_slice();
         while !rest.is_empty() {
             let mut count = 0;

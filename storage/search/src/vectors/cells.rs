@@ -32,12 +32,14 @@ impl Cells {
         let sample = spread(SAMPLE * wanted);
         let mut cells = Self::around(spread(wanted), width);
         for _ in 0..ROUNDS {
-            let (homes, mut members) = (cells.homes(&sample), vec![0.0; cells.count()]);
+            let homes = cells.homes(&sample);
+            let mut members = vec![0.0; cells.count()];
             // An empty cell keeps its centroid.
             let mut centres = cells.centres;
             for (vector, home) in sample.chunks_exact(width).zip(homes) {
                 members[home] += 1.0;
-                let (centre, share) = (&mut centres[home * width..], 1.0 / members[home]);
+                let centre = &mut centres[home * width..];
+                let share = 1.0 / members[home];
                 centre.iter_mut().zip(vector).for_each(|(mean, x)| *mean += (x - *mean) * share);
             }
             cells = Self::around(centres, width);
@@ -67,7 +69,8 @@ impl Cells {
 
     /// Returns the cell of each vector.
     pub fn homes(&self, numbers: &[f32]) -> Vec<usize> {
-        let (mut centres, mut halves) = (Packed::default(), self.squares.clone());
+        let mut centres = Packed::default();
+        let mut halves = self.squares.clone();
         centres.set_columns(Rows::new(&self.centres, self.width));
         // The nearest centroid maximizes the dot product minus half its squared norm.
         halves.iter_mut().for_each(|square| *square /= -2.0);

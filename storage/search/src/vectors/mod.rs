@@ -140,7 +140,8 @@ impl Vectors {
         let mut all = Vec::with_capacity(self.segments.len());
         for (segment, live) in &self.segments {
             let vectors = segment.vectors()?;
-            let (given, width) = (query.len(), vectors.width());
+            let given = query.len();
+            let width = vectors.width();
             if given != width {
                 let why =
                     format!("the query vector has {given} dimensions, but the index has {width}");
@@ -149,7 +150,8 @@ impl Vectors {
             all.push((vectors, live.as_slice()));
         }
         scan(&all, query, &mut best);
-        let (mut found, mut numbers) = (Vec::new(), Vec::new());
+        let mut found = Vec::new();
+        let mut numbers = Vec::new();
         for places in best.into_places().chunk_by(|a, b| a.0 == b.0) {
             let segment = &self.segments[places[0].0 as usize].0;
             numbers.clear();
@@ -180,7 +182,8 @@ impl Vectors {
                 truth.truncate(NEIGHBOURS);
             }
         }
-        let (mut found, mut wanted) = (0, 0);
+        let mut found = 0;
+        let mut wanted = 0;
         for (query, truth) in probes {
             // Accept any of several tied neighbours.
             let least = truth.last().map_or(f32::MAX, |cosine| cosine - 1e-5);

@@ -70,7 +70,8 @@ pub(super) struct Functions {
 
 impl Functions {
     pub(super) fn encode_scalar(&self, function: &ScalarUDF) -> DfResult<Scalar> {
-        let (name, inner) = (function.name(), function.inner());
+        let name = function.name();
+        let inner = function.inner();
         if let Some(text) = self.other.as_ref().map_or(Ok(None), |other| other.encode(function))? {
             Ok(Scalar::Other(text))
         } else if inner.is::<CancelCheck>() {

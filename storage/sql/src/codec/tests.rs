@@ -56,7 +56,8 @@ async fn plan(sql: &str) -> Plan {
 }
 
 fn send(plan: Plan, receiver: &SqlCodec) -> DfResult<Plan> {
-    let (sender, context) = (codec(), session().task_ctx());
+    let sender = codec();
+    let context = session().task_ctx();
     let copy = plan.rewrite_up(|node| {
         let inputs: Vec<Plan> = node.children().into_iter().cloned().collect();
         let encoded = sender.encode_operator(&node, &context)?;
@@ -75,7 +76,9 @@ async fn rows(plan: Plan) -> DfResult<Vec<String>> {
 
 #[test]
 fn every_scalar_function_decodes_to_itself() {
-    let (state, sender, receiver) = (session(), codec(), codec());
+    let state = session();
+    let sender = codec();
+    let receiver = codec();
     for function in state.scalar_functions().values().chain(UNREGISTERED.iter()) {
         let mut encoded = Vec::new();
         sender.try_encode_udf(function, &mut encoded).unwrap();

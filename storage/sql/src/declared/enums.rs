@@ -96,7 +96,8 @@ pub(super) fn adjust(expr: &mut Expr, inputs: &[&LogicalPlan]) -> DfResult<()> {
             if is_extreme(call.func.name(), &call.params.args) {
                 let key = Sort::new(call.params.args[0].clone(), call.func.name() == "min", false);
                 call.func = first_value_udaf();
-                (call.params.distinct, call.params.order_by) = (false, vec![key]);
+                call.params.distinct = false;
+                call.params.order_by = vec![key];
             }
             rank_keys(&mut call.params.order_by, inputs);
         }

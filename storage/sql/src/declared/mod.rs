@@ -74,7 +74,8 @@ pub(crate) fn is_named(plan: &LogicalPlan, at: usize, name: &str) -> bool {
         let default = scan.source.get_column_default(plan.schema().field(at).name());
         return default.and_then(declared_name) == Some(name);
     }
-    let (inputs, all) = (plan.inputs(), sources(plan, at));
+    let inputs = plan.inputs();
+    let all = sources(plan, at);
     !all.is_empty()
         && all.into_iter().all(|source| match source {
             Source::Computed(value) => passes_on(value, &inputs, name),

@@ -55,7 +55,8 @@ fn trim_elements(columns: &[ArrayRef], _: usize) -> DfResult<ArrayRef> {
     let elements = lists.values().as_string::<i32>().iter();
     let trimmed: StringArray = elements.map(|text| Some(text?.trim_end_matches(' '))).collect();
     let item = Arc::new(Field::new_list_field(DataType::Utf8, true));
-    let (offsets, nulls) = (lists.offsets().clone(), lists.nulls().cloned());
+    let offsets = lists.offsets().clone();
+    let nulls = lists.nulls().cloned();
     Ok(Arc::new(ListArray::try_new(item, offsets, Arc::new(trimmed), nulls)?))
 }
 

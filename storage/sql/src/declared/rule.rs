@@ -45,7 +45,8 @@ impl AnalyzerRule for DeclaredTypes {
             if !applies {
                 return Ok(Transformed::no(plan));
             }
-            let (inputs, names) = (plan.inputs(), NamePreserver::new(&plan));
+            let inputs = plan.inputs();
+            let names = NamePreserver::new(&plan);
             let mut adjusted = plan.clone().map_expressions(|expr| {
                 let name = names.save(&expr);
                 let changed = expr.rewrite_up(|mut expr| {

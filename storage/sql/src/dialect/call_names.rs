@@ -23,7 +23,8 @@ use crate::walk::{Walk as _, visit_expressions};
 
 /// Resolves references to the calls in select lists.
 pub(super) fn resolve(statement: &mut Statement) {
-    let (mut used, mut uses_all) = (HashSet::new(), false);
+    let mut used = HashSet::new();
+    let mut uses_all = false;
     let _: ControlFlow<()> = visit_expressions(&*statement, |expr| {
         used.extend(column(expr));
         uses_all |= function(expr).is_some_and(|name| {

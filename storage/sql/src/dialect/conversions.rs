@@ -67,7 +67,8 @@ fn replacement(expr: &Expr, schema: &DFSchema, order: Option<&DateOrder>) -> Opt
     };
     match expr {
         Expr::Cast(cast) => {
-            let (from, to) = (cast.expr.get_type(schema).ok()?, cast.field.data_type());
+            let from = cast.expr.get_type(schema).ok()?;
+            let to = cast.field.data_type();
             let function = casts::function(&from, to)?;
             let is_date = matches!(base_type(to), DataType::Date32 | DataType::Timestamp(..));
             if order.is_none() || !is_date || !base_type(&from).is_string() {

@@ -52,7 +52,8 @@ pub fn type_of(plan: &LogicalPlan, at: usize) -> Option<&'static str> {
 pub(crate) fn resolve(plan: LogicalPlan) -> DfResult<LogicalPlan> {
     let node = |mut plan: LogicalPlan| {
         let inputs: Vec<LogicalPlan> = plan.inputs().into_iter().cloned().collect();
-        let (inputs, mut search) = (Vec::from_iter(&inputs), Search::default());
+        let inputs = Vec::from_iter(&inputs);
+        let mut search = Search::default();
         if let LogicalPlan::Sort(sort) = &mut plan {
             sort.expr.iter_mut().for_each(|key| _ = search.order_by(&mut key.expr, &inputs));
         }
@@ -189,7 +190,8 @@ impl Search {
     }
 
     fn call(&mut self, call: &ScalarFunction, inputs: &[&LogicalPlan]) -> Shape {
-        let (name, args) = (call.name(), &call.args);
+        let name = call.name();
+        let args = &call.args;
         let shape = match name {
             "struct" => return self.row(args.iter(), inputs),
             "named_struct" => return self.row(args.iter().skip(1).step_by(2), inputs),

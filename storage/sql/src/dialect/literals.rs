@@ -265,7 +265,8 @@ fn loses_digits(number: &str) -> bool {
 fn convert(expr: &mut Expr, max_scale: usize) {
     let Some(number) = number(expr) else { return };
     let (whole, part) = number.split_once('.').unwrap_or((number, ""));
-    let (precision, scale) = (whole.len() + part.len(), part.len());
+    let precision = whole.len() + part.len();
+    let scale = part.len();
     let is_float = fraction(number).is_some();
     if is_float
         && precision <= 38

@@ -59,7 +59,9 @@ pub(super) fn rewrite(mut expr: Expr) -> Transformed<Expr> {
 
 fn translate(pattern: &str, is_by_line: bool) -> String {
     let pattern = pattern.replace("[[:<:]]", "\\m").replace("[[:>:]]", "\\M");
-    let (mut out, mut rest, mut has_dot) = (String::new(), pattern.chars(), false);
+    let mut out = String::new();
+    let mut rest = pattern.chars();
+    let mut has_dot = false;
     let mut in_set = false;
     // For each open group, the start of each alternative.
     let mut groups = vec![vec![0]];

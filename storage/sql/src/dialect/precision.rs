@@ -105,7 +105,8 @@ fn align(values: Vec<&mut Expr>, schema: &DFSchema) -> bool {
 }
 
 fn cast_coarse(values: Vec<&mut Expr>, types: &[DataType]) -> bool {
-    let (finest, mut changed) = (types.iter().filter_map(unit).max(), false);
+    let finest = types.iter().filter_map(unit).max();
+    let mut changed = false;
     for (value, own) in values.into_iter().zip(types) {
         if let Some(wide) = wider(own, finest) {
             *value = cast(std::mem::take(value), wide);
@@ -132,7 +133,8 @@ fn widen_union(plan: LogicalPlan) -> DfResult<Transformed<LogicalPlan>> {
         let fields = union.inputs.iter().filter_map(|input| input.schema().fields().get(at));
         wider(own, fields.filter_map(|field| unit(field.data_type())).max())
     };
-    let (mut inputs, mut changed) = (union.inputs.clone(), false);
+    let mut inputs = union.inputs.clone();
+    let mut changed = false;
     for input in &mut inputs {
         let mut columns = Vec::new();
         for (at, (table, field)) in input.schema().iter().enumerate() {

@@ -298,7 +298,8 @@ pub(crate) fn resolve_union(plan: LogicalPlan) -> DfResult<Transformed<LogicalPl
 
 fn typed_branch(branch: &LogicalPlan, other: &LogicalPlan) -> DfResult<Option<Arc<LogicalPlan>>> {
     let LogicalPlan::Projection(select) = branch else { return Ok(None) };
-    let (mut columns, mut changed) = (select.expr.clone(), false);
+    let mut columns = select.expr.clone();
+    let mut changed = false;
     for (column, field) in columns.iter_mut().zip(other.schema().fields()) {
         if let Some(value) = typed(&column.clone().unalias_nested().data, field.data_type()) {
             *column = value.alias(column.qualified_name().1);

@@ -47,7 +47,8 @@ pub(crate) fn parse_tokens(tokens: Vec<TokenWithSpan>) -> DfResult<Statement> {
 }
 
 fn adapt(tokens: Vec<TokenWithSpan>) -> Vec<TokenWithSpan> {
-    let (mut out, mut open) = (Vec::with_capacity(tokens.len()), Vec::new());
+    let mut out = Vec::with_capacity(tokens.len());
+    let mut open = Vec::new();
     let mut rest = tokens.into_iter();
     // The position of the parenthesis that was closed last.
     let mut closed = 0;
@@ -113,7 +114,8 @@ fn adapt(tokens: Vec<TokenWithSpan>) -> Vec<TokenWithSpan> {
 
 /// Adapts one token, given the tokens around it. Returns whether it is kept.
 fn respell(placed: &mut TokenWithSpan, out: &mut Vec<TokenWithSpan>, next: &Token) -> bool {
-    let (token, span) = (&mut placed.token, placed.span);
+    let token = &mut placed.token;
+    let span = placed.span;
     let last = significant(out).next_back().map_or(&Token::EOF, |(_, last)| last);
     let ends_name = is_any(
         next,

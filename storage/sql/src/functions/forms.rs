@@ -158,7 +158,8 @@ fn normalize_interval(span: &mut Interval) {
     };
     if let Some(words) = words {
         *span.value = text(&words);
-        (span.leading_field, span.last_field) = (None, None);
+        span.leading_field = None;
+        span.last_field = None;
     }
 }
 
@@ -260,7 +261,8 @@ fn rewrite_decode(mut args: Vec<&mut Expr>) -> Option<Expr> {
         return None;
     }
     let value = take_expr(args[0]);
-    let (rest, mut conditions) = (&mut args[1..], Vec::new());
+    let rest = &mut args[1..];
+    let mut conditions = Vec::new();
     for pair in rest.as_chunks_mut::<2>().0 {
         let search = take_expr(pair[0]);
         let condition = match (has_null, is_null(&search)) {

@@ -133,7 +133,8 @@ impl ExprPlanner for Operands {
                 (Expr::Placeholder(_), _) | (_, Expr::Literal(..) | Expr::Placeholder(_))
             )
         {
-            (e.left, e.right) = (as_float(e.left, &left), as_float(e.right, &right));
+            e.left = as_float(e.left, &left);
+            e.right = as_float(e.right, &right);
         } else if matches!(e.op, Plus | Minus)
             && left == DataType::Date32
             && has_hours(&e.right, &right)
@@ -314,7 +315,8 @@ fn converted_operand(
             // The scale of a product is the sum of both scales, and its precision is at most 38.
             let fits =
                 matches!(value, ScalarValue::Decimal128(_, _, own) if own + scale <= DECIMALS);
-            let (declared, value) = (value.data_type(), Expr::Literal(value, metadata.clone()));
+            let declared = value.data_type();
+            let value = Expr::Literal(value, metadata.clone());
             fits.then(|| match digits {
                 Some(digits) => noted(value, declared, digits),
                 None if compares || written.fract() != 0.0 => value,

@@ -204,7 +204,8 @@ fn unpivot(
 ) -> DfResult<LogicalPlanBuilder> {
     let input = context.plan(table)?;
     let schema = input.schema().clone();
-    let (mut values, mut names) = (Vec::new(), Vec::new());
+    let mut values = Vec::new();
+    let mut names = Vec::new();
     for ExprWithAlias { expr, alias } in columns {
         let column = context.sql_to_expr(expr, &schema)?;
         let Expr::Column(found) = &column else {

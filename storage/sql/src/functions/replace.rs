@@ -55,9 +55,10 @@ impl ScalarUDFImpl for Replace {
         }
         let pair = ScalarFunctionArgs { args: args.args[1..3].to_vec(), ..args.clone() };
         args.args[2] = over_columns(&pair, |columns, rows| {
-            let (old, new) =
-                (cast(&columns[0], &DataType::Utf8)?, cast(&columns[1], &DataType::Utf8)?);
-            let (old, new) = (RowStrings::new(&old), RowStrings::new(&new));
+            let old = cast(&columns[0], &DataType::Utf8)?;
+            let new = cast(&columns[1], &DataType::Utf8)?;
+            let old = RowStrings::new(&old);
+            let new = RowStrings::new(&new);
             let adapt = |row| {
                 new.at(row).map(|new| match old.at(row) {
                     _ if is_regex => expansion(new),
@@ -73,7 +74,8 @@ impl ScalarUDFImpl for Replace {
 
 /// Converts a replacement string to the syntax of the `regex` crate.
 fn expansion(replacement: &str) -> String {
-    let (mut out, mut rest) = (String::new(), replacement.chars().peekable());
+    let mut out = String::new();
+    let mut rest = replacement.chars().peekable();
     while let Some(next) = rest.next() {
         match next {
             '$' => out.push_str("$$"),

@@ -137,7 +137,8 @@ pub(crate) fn build<T: Output>(
     rows: usize,
     value: &mut dyn FnMut(usize) -> DfResult<Option<T>>,
 ) -> DfResult<ArrayRef> {
-    let (mut values, mut bytes) = (Vec::with_capacity(rows), 0);
+    let mut values = Vec::with_capacity(rows);
+    let mut bytes = 0;
     for row in 0..rows {
         let next = value(row)?;
         bytes += next.as_ref().map_or(0, T::bytes);

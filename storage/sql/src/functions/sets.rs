@@ -148,7 +148,8 @@ fn in_from(factor: &TableFactor) -> Option<TableFactor> {
 /// Builds the subquery that reads the columns of a definition list from JSON objects.
 fn records(objects: &str, args: Vec<Expr>, mut alias: TableAlias) -> Option<TableFactor> {
     let column = |TableAliasColumnDef { name, data_type }| {
-        let (key, own): (_, DataType) = (quote::literal(&folded(&name)), data_type?);
+        let key = quote::literal(&folded(&name));
+        let own: DataType = data_type?;
         let value = match own {
             DataType::JSON | DataType::JSONB => format!("nullif(__object -> {key}, 'null')"),
             DataType::Array(_) => format!("json_element_list(__object ->> {key}, true)"),

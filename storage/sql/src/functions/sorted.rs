@@ -282,7 +282,8 @@ fn wrap_in_subquery(select: &mut Select, order: &mut [OrderByExpr]) -> Option<Se
         .ok()?;
     let mut whole = parser.parse_select().ok()?;
     let generated = |at: usize| Ident::with_quote('"', format!("__column_{at}"));
-    let (mut names, mut columns) = (Vec::<Ident>::new(), Vec::<(Expr, Ident)>::new());
+    let mut names = Vec::<Ident>::new();
+    let mut columns = Vec::<(Expr, Ident)>::new();
     whole.projection.clear();
     for (at, item) in select.projection.iter().enumerate() {
         let (expr, alias) = match item {

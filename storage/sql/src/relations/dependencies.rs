@@ -63,7 +63,8 @@ fn of_node(node: &LogicalPlan) -> FunctionalDependencies {
             node.input.schema().functional_dependencies().clone()
         }
         LogicalPlan::Join(node) => {
-            let (left, right) = (node.left.schema(), node.right.schema());
+            let left = node.left.schema();
+            let right = node.right.schema();
             left.functional_dependencies().join(
                 right.functional_dependencies(),
                 &node.join_type,

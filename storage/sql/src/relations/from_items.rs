@@ -88,7 +88,8 @@ fn expose_reference(plan: LogicalPlan) -> DfResult<LogicalPlan> {
     if !plan.all_out_ref_exprs().is_empty() {
         return Ok(plan);
     }
-    let (mut references, mut schemas) = (Vec::new(), Vec::new());
+    let mut references = Vec::new();
+    let mut schemas = Vec::new();
     plan.apply_with_subqueries(|node| {
         schemas.push(Arc::clone(node.schema()));
         node.apply_expressions(|expr| {

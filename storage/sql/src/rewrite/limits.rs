@@ -83,7 +83,8 @@ fn longest_chain<'a>(tokens: impl Iterator<Item = &'a Token>) -> usize {
     let enclose =
         |inner: List, outer: List| List { inner: outer.inner.max(length(&inner)), ..outer };
     let unions = [Keyword::UNION, Keyword::EXCEPT, Keyword::MINUS, Keyword::INTERSECT];
-    let (mut list, mut outer) = (List::default(), Vec::new());
+    let mut list = List::default();
+    let mut outer = Vec::new();
     for token in tokens {
         match token {
             Token::Word(word) if unions.contains(&word.keyword) => list.unions += 1,
@@ -91,7 +92,8 @@ fn longest_chain<'a>(tokens: impl Iterator<Item = &'a Token>) -> usize {
             Token::Lt | Token::VerticalBarRightAngleBracket => list.unions += 1,
             Token::Comma => {
                 list.earlier = list.earlier.max(list.own + list.inner);
-                (list.own, list.inner) = (0, 0);
+                list.own = 0;
+                list.inner = 0;
             }
             Token::LParen | Token::LBracket | Token::LBrace => {
                 list.own += usize::from(is_operator(token));
@@ -127,7 +129,10 @@ fn check_counts(depth: usize, operators: usize) -> Result<(), Error> {
 /// Returns the greatest depth of parentheses, `EXPLAIN` and successive `INTERVAL` keywords.
 fn nesting<'a>(tokens: impl IntoIterator<Item = &'a Token>) -> usize {
     // The last argument of `arrow_cast` is a type in a string, which is also parsed recursively.
-    let (mut open, mut intervals, mut deepest, mut has_cast) = (0_usize, 0, 0, false);
+    let mut open = 0_usize;
+    let mut intervals = 0;
+    let mut deepest = 0;
+    let mut has_cast = false;
     let mut explains = 0;
     for token in tokens {
         match token {
@@ -144,7 +149,8 @@ fn nesting<'a>(tokens: impl IntoIterator<Item = &'a Token>) -> usize {
             other if has_cast => deepest = deepest.max(parentheses(&other.to_string())),
             _ => {}
         }
-        (intervals, deepest) = (0, deepest.max(open).max(explains));
+        intervals = 0;
+        deepest = deepest.max(open).max(explains);
     }
     deepest
 }

@@ -88,7 +88,8 @@ fn is_null_safe(e: &Expr) -> bool {
 /// Returns the key pairs for a null-safe equality, or `None` if the operands are not from opposite
 /// sides or their type has no zero.
 fn keys(left: &Expr, right: &Expr, join: &Join) -> Option<Vec<(Expr, Expr)>> {
-    let (of_left, of_right) = (join.left.schema(), join.right.schema());
+    let of_left = join.left.schema();
+    let of_right = join.right.schema();
     let is_of = |e: &Expr, schema: &Arc<datafusion::common::DFSchema>| {
         e.any_column_refs() && e.column_refs().iter().all(|c| schema.has_column(c))
     };
@@ -102,7 +103,8 @@ fn keys(left: &Expr, right: &Expr, join: &Join) -> Option<Vec<(Expr, Expr)>> {
     let zero = |e: &Expr, schema| {
         ScalarValue::new_default(&e.get_type(schema).ok()?).ok().filter(|zero| !zero.is_null())
     };
-    let (left_zero, right_zero) = (zero(left, of_left)?, zero(right, of_right)?);
+    let left_zero = zero(left, of_left)?;
+    let right_zero = zero(right, of_right)?;
     let known = |e: &Expr, zero| when(e.clone().is_null(), lit(zero)).otherwise(e.clone()).ok();
     let unknown = |e: &Expr| UNKNOWN.call(vec![e.clone()]);
     Some(vec![

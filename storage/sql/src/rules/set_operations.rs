@@ -55,10 +55,8 @@ fn match_by_row_number(join: Join) -> DfResult<LogicalPlan> {
     } = join;
     let (left_keys, right_keys): (Vec<Expr>, Vec<Expr>) = on.into_iter().unzip();
     let count = left_keys.len();
-    let (left, right) = (
-        number_duplicates(left, left_keys, "left")?,
-        number_duplicates(right, right_keys, "right")?,
-    );
+    let left = number_duplicates(left, left_keys, "left")?;
+    let right = number_duplicates(right, right_keys, "right")?;
     let on = (0..=count).map(|i| (column("left", i), column("right", i))).collect();
     let join = Join::try_new(
         left,

@@ -22,7 +22,8 @@ use crate::walk::failures::{CALL_PART, Input::Ordinary, can_fail};
 const MAX_GUARDS: usize = 64;
 
 fn node_can_fail(node: &LogicalPlan) -> bool {
-    let (exprs, schema) = (node.expressions(), merge_schema(&node.inputs()));
+    let exprs = node.expressions();
+    let schema = merge_schema(&node.inputs());
     let is_average = |e: &Expr| e.column_refs().iter().any(|c| c.name.starts_with(CALL_PART));
     exprs.iter().any(|e| can_fail(e, &schema, Ordinary) && !is_average(e))
 }

@@ -240,7 +240,8 @@ impl Unnest {
         input: &mut LogicalPlan,
         columns: &[Column],
     ) -> DfResult<Vec<Expr>> {
-        let (mut known, mut embedded) = (Vec::<(Expr, Expr)>::new(), Vec::new());
+        let mut known = Vec::<(Expr, Expr)>::new();
+        let mut embedded = Vec::new();
         for (call, column) in calls.into_iter().zip(columns) {
             let call = call.transform_down(|part| {
                 if !plans::is_subquery(&part) {

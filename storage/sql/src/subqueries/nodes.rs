@@ -98,7 +98,8 @@ impl Unnest {
         let name = self.name();
         let column =
             |kind: &str, i: usize| Column::new(Some(name.clone()), format!("__{kind}_{i}"));
-        let (mut aggregates, mut values) = (Vec::new(), Vec::new());
+        let mut aggregates = Vec::new();
+        let mut values = Vec::new();
         let found = Expr::Column(column("found", 0));
         for (i, expr) in aggr_expr.into_iter().enumerate() {
             if expr.contains_outer() && !expr.any_column_refs() {
@@ -205,8 +206,8 @@ impl Unnest {
     pub(super) fn push_join(&mut self, join: Join, outer: &OuterColumns) -> DfResult<Dependent> {
         let Join { left, right, on, filter, join_type, null_equality, null_aware, schema, .. } =
             join;
-        let (left_is_correlated, right_is_correlated) =
-            (outer.is_referenced_by(&left)?, outer.is_referenced_by(&right)?);
+        let left_is_correlated = outer.is_referenced_by(&left)?;
+        let right_is_correlated = outer.is_referenced_by(&right)?;
         let (into_left, into_right) = match join_type {
             JoinType::Inner => (left_is_correlated || !right_is_correlated, right_is_correlated),
             JoinType::Left | JoinType::LeftSemi | JoinType::LeftAnti | JoinType::LeftMark => {
@@ -221,15 +222,19 @@ impl Unnest {
                 );
             }
         };
-        let (mut left, mut right) = (Arc::unwrap_or_clone(left), Arc::unwrap_or_clone(right));
-        let (mut left_keys, mut right_keys) = (None, None);
+        let mut left = Arc::unwrap_or_clone(left);
+        let mut right = Arc::unwrap_or_clone(right);
+        let mut left_keys = None;
+        let mut right_keys = None;
         if into_left {
             let below = self.push(left, outer)?;
-            (left, left_keys) = (below.plan, Some(below.keys));
+            left = below.plan;
+            left_keys = Some(below.keys);
         }
         if into_right {
             let below = self.push(right, outer)?;
-            (right, right_keys) = (below.plan, Some(below.keys));
+            right = below.plan;
+            right_keys = Some(below.keys);
         }
         let keys = match join_type {
             JoinType::Right => right_keys.as_ref().or(left_keys.as_ref()),
@@ -263,7 +268,8 @@ impl Unnest {
             null_equality,
             null_aware,
         )?;
-        let (plan, names) = (LogicalPlan::Join(plan), schema.columns());
+        let plan = LogicalPlan::Join(plan);
+        let names = schema.columns();
         let (JoinType::Full, Some(left), Some(right)) = (join_type, left_keys, right_keys) else {
             let exprs = columns(&names).chain(columns(&keys)).collect();
             return Ok(Dependent { plan: projected(plan, exprs)?, keys, keys_are_non_null: false });

@@ -132,7 +132,8 @@ pub(super) fn joined(
 ) -> DfResult<LogicalPlan> {
     // Without a condition an inner join is planned as a cross join; the others need one.
     let on = conjunction(on).or_else(|| (kind != JoinType::Inner).then(|| lit(true)));
-    let (left, right) = (Arc::new(left), Arc::new(right));
+    let left = Arc::new(left);
+    let right = Arc::new(right);
     Ok(LogicalPlan::Join(Join::try_new(
         left,
         right,

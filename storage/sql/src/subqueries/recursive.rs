@@ -49,7 +49,8 @@ impl Unnest {
             let renamed = columns(&pushed.keys).zip(&keys).map(|(value, key)| named(value, key));
             projected(pushed.plan, columns(&own).chain(renamed).collect()).map(Arc::new)
         };
-        let (first, step) = (with_keys(Arc::unwrap_or_clone(static_term))?, with_keys(step.data)?);
+        let first = with_keys(Arc::unwrap_or_clone(static_term))?;
+        let step = with_keys(step.data)?;
         let plan =
             LogicalPlan::RecursiveQuery(RecursiveQuery::try_new(name, first, step, is_distinct)?);
         Ok(Dependent { plan, keys, keys_are_non_null: false })

@@ -85,7 +85,8 @@ impl Unnest {
 
     /// Decorrelates a lateral join.
     pub(super) fn lateral(&mut self, join: Join) -> DfResult<LogicalPlan> {
-        let (left, right) = (lateral_input(&join.left), lateral_input(&join.right));
+        let left = lateral_input(&join.left);
+        let right = lateral_input(&join.right);
         if left.is_none() && right.is_none() {
             return Ok(LogicalPlan::Join(join));
         }
@@ -128,7 +129,8 @@ impl Unnest {
 
 /// Converts VALUES to one SELECT per row, because DataFusion evaluates VALUES during planning.
 pub(super) fn as_union(Values { schema, values }: Values) -> DfResult<LogicalPlan> {
-    let (names, position) = (schema.columns(), Column::new_unqualified("__row"));
+    let names = schema.columns();
+    let position = Column::new_unqualified("__row");
     let mut rows = Vec::with_capacity(values.len());
     for (row, number) in values.into_iter().zip(0_i64..) {
         let mut exprs: Vec<Expr> = row.into_iter().zip(&names).map(|(e, n)| named(e, n)).collect();
@@ -174,7 +176,8 @@ fn select_list(plan: &LogicalPlan) -> Option<Vec<Expr>> {
         }
         LogicalPlan::SubqueryAlias(alias) => select_list(&alias.input),
         LogicalPlan::Projection(select) if !select.expr.iter().any(Expr::is_volatile) => {
-            let (below, names) = (select_list(&select.input)?, select.input.schema());
+            let below = select_list(&select.input)?;
+            let names = select.input.schema();
             let origin = |c: &Column| below.get(names.maybe_index_of_column(c)?).cloned();
             select
                 .expr
@@ -240,7 +243,8 @@ fn one_row(plan: LogicalPlan) -> DfResult<LogicalPlan> {
         vec![],
         None,
     ));
-    let (first, count) = (first.alias("__first"), count_rows().alias("__rows"));
+    let first = first.alias("__first");
+    let count = count_rows().alias("__rows");
     let rows =
         LogicalPlan::Aggregate(Aggregate::try_new(Arc::new(plan), vec![], vec![first, count])?);
     let column = |name: &str| Expr::Column(Column::new_unqualified(name));

@@ -63,7 +63,8 @@ impl Pass {
     }
 
     pub(super) fn values(&mut self, Values { schema, values }: Values) -> DfResult<Relation> {
-        let (scope, mut rows) = (merged(&[]), Vec::new());
+        let scope = merged(&[]);
+        let mut rows = Vec::new();
         for row in values {
             let row = row.into_iter().zip(schema.fields()).map(|(mut expr, field)| {
                 self.expose_parameter(&mut expr);
@@ -91,14 +92,16 @@ impl Pass {
     }
 
     pub(super) fn union(&mut self, Union { inputs, schema }: Union) -> DfResult<Relation> {
-        let (mut plans, mut types) = (Vec::new(), Vec::new());
+        let mut plans = Vec::new();
+        let mut types = Vec::new();
         for input in inputs {
             let input = self.plan(Arc::unwrap_or_clone(input))?;
             plans.push(Arc::new(input.plan));
             types.push(input.types);
         }
         let union = LogicalPlan::Union(Union { inputs: plans, schema: Arc::clone(&schema) });
-        let (resolved, mut branches) = (resolve_union(union)?, Vec::new());
+        let resolved = resolve_union(union)?;
+        let mut branches = Vec::new();
         for (plan, mut types) in resolved.data.inputs().into_iter().cloned().zip(types) {
             for (of, field) in types.iter_mut().zip(plan.schema().fields()) {
                 if resolved.transformed && of.held.is_string() && !field.data_type().is_string() {
@@ -137,7 +140,8 @@ impl Pass {
         let right = self.plan(Arc::unwrap_or_clone(take(&mut join.right)))?;
         let own = left.types.clone();
         let (mut inputs, common) = self.aligned(vec![left, right])?;
-        (join.left, join.right) = (take(&mut inputs[0]), take(&mut inputs[1]));
+        join.left = take(&mut inputs[0]);
+        join.right = take(&mut inputs[1]);
         let types = common.into_iter().zip(own).zip(join.left.schema().fields());
         let types = types.map(|((common, own), field)| match own.held == *field.data_type() {
             true if !common.kind.is_number() => own,

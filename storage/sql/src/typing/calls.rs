@@ -175,7 +175,8 @@ impl Pass {
         }
         let (name, count) = describe(&call).unwrap_or_default();
         let is_volatile = name == "avg" && operands.iter().any(|value| value.expr.is_volatile());
-        let (name, args) = (&*name.to_owned(), &mut operands[..count]);
+        let name = &*name.to_owned();
+        let args = &mut operands[..count];
         self.choose_form(name, args);
         if args.iter().all(|arg| arg.of.is_scalar_number()) {
             if let Some(result) = math::call(name, args)? {

@@ -160,8 +160,10 @@ impl Pass {
                 self.unify(values.iter_mut().collect(), Purpose::Comparison)?;
             }
             (Expr::Case(case), values) => {
-                let (first, last) = (usize::from(case.expr.is_some()), values.len() - 1);
-                let (mut tests, mut results) = (Vec::new(), Vec::new());
+                let first = usize::from(case.expr.is_some());
+                let last = values.len() - 1;
+                let mut tests = Vec::new();
+                let mut results = Vec::new();
                 for (at, value) in values.iter_mut().enumerate() {
                     let is_result = at == last || at > first && (at - first) % 2 == 1;
                     if is_result { &mut results } else { &mut tests }.push(value);
@@ -224,7 +226,8 @@ impl Pass {
             both.iter_mut().try_for_each(Value::trim)?;
         }
         self.times.operands(&mut both);
-        let (a, b) = (both[0].of.kind, both[1].of.kind);
+        let a = both[0].of.kind;
+        let b = both[1].of.kind;
         let has_interval = both.iter().any(|v| matches!(v.of.held, DataType::Interval(_)));
         let mut result = assemble(shell, both, schema)?;
         result.of.kind = match result.of.kind {

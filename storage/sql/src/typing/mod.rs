@@ -100,7 +100,8 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
     let mut pass = Pass::default();
     let typed = pass.query(plan)?;
     let schema = LazyCell::new(|| output::declared(plan, state));
-    let (mut columns, mut type_names) = (typed.columns(), vec![None; typed.types.len()]);
+    let mut columns = typed.columns();
+    let mut type_names = vec![None; typed.types.len()];
     for (at, column) in columns.iter_mut().enumerate() {
         if to == ResultTypes::Model {
             let json = json::type_of(&typed.plan, at).map(str::to_owned);
@@ -133,7 +134,8 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
 /// Makes the columns of a view keep their declared types under [`ResultTypes::Postgres`] when they
 /// are selected unchanged. Clients decode them by the types that the catalog lists.
 pub fn keep_listed_types(view: LogicalPlan, state: &SessionState) -> DfResult<LogicalPlan> {
-    let (typed, declared) = (Pass::default().query(&view)?, output::declared(&view, state));
+    let typed = Pass::default().query(&view)?;
+    let declared = output::declared(&view, state);
     let view = Relation { plan: view, types: typed.types };
     let mut columns = view.columns();
     for (at, (column, field)) in columns.iter_mut().zip(declared.fields()).enumerate() {

@@ -48,7 +48,8 @@ pub(super) fn arithmetic(mut a: Value, op: Operator, mut b: Value) -> DfResult<V
         return of_floats(a, op, b, kind);
     }
     let is_wide = a.of.is_wide() || b.of.is_wide();
-    let (whole, scale) = (a.whole().max(b.whole()), a.of.scale().max(b.of.scale()));
+    let whole = a.whole().max(b.whole());
+    let scale = a.of.scale().max(b.of.scale());
     // DataFusion's simplifier changes the type of `x * 0` and the value of `x % 1`.
     let (function, kind, held) = match op {
         Operator::Multiply => {
@@ -82,7 +83,8 @@ pub(super) fn arithmetic(mut a: Value, op: Operator, mut b: Value) -> DfResult<V
 
 fn of_floats(a: Value, op: Operator, b: Value, kind: Kind) -> DfResult<Value> {
     let is_single = kind == Kind::Float4 && b.of.held == DataType::Float32;
-    let (a, b) = (a.into_expr(&DataType::Float64)?, b.into_expr(&DataType::Float64)?);
+    let a = a.into_expr(&DataType::Float64)?;
+    let b = b.into_expr(&DataType::Float64)?;
     let expr = match op {
         Operator::Multiply => floats::MULTIPLY.call(vec![a, b]),
         Operator::Divide => floats::DIVIDE.call(vec![a, b]),
@@ -138,7 +140,8 @@ pub(super) fn involves_numbers(from: &Type, to: &DataType) -> bool {
 }
 
 pub(super) fn written_cast(mut value: Value, to: &DataType) -> DfResult<Value> {
-    let (target, mut result) = (element(to), Type::of(to.clone()));
+    let target = element(to);
+    let mut result = Type::of(to.clone());
     let is_number = value.of.kind.is_number() && value.of.held.is_nested() == to.is_nested();
     if *target == PLAIN_NUMERIC {
         if let Some(exact) = value.as_text().and_then(Value::decimal).filter(|_| !to.is_nested()) {

@@ -40,14 +40,16 @@ pub(super) fn declared(plan: &LogicalPlan, state: &SessionState) -> DFSchemaRef 
 
 /// Converts a column to its declared type, unless that cannot represent the result.
 pub(super) fn to_declared(value: &mut Value, declared: &DataType) -> DfResult<()> {
-    let (of, wanted) = (&value.of, element(declared));
+    let of = &value.of;
+    let wanted = element(declared);
     if of.element().is_nested() && wanted.is_nested() {
         return value.convert(declared.clone());
     }
     if !of.element().is_numeric() || !wanted.is_numeric() {
         return Ok(());
     }
-    let (is_whole, scale) = (of.element().is_integer(), dimensions(wanted).map(|(_, scale)| scale));
+    let is_whole = of.element().is_integer();
+    let scale = dimensions(wanted).map(|(_, scale)| scale);
     let wanted = match (wanted, scale) {
         // DataFusion combines signed and unsigned integers as decimals.
         (_, Some(1..)) if is_whole => DataType::Int64,

@@ -93,7 +93,8 @@ impl Pass {
     }
 
     fn node(&mut self, plan: LogicalPlan) -> DfResult<Relation> {
-        let (changes, names) = (self.changes, Arc::clone(plan.schema()));
+        let changes = self.changes;
+        let names = Arc::clone(plan.schema());
         let mut inputs: Vec<Scope> = Vec::new();
         let plan = plan.map_children(|input| {
             let input = match inputs.first().filter(|_| is_lateral(&input)) {
@@ -135,7 +136,8 @@ impl Pass {
         mut plan: LogicalPlan,
         inputs: &[Scope],
     ) -> DfResult<(LogicalPlan, Vec<Value>)> {
-        let (scope, mut computed) = (merged(inputs), Vec::new());
+        let scope = merged(inputs);
+        let mut computed = Vec::new();
         match &mut plan {
             LogicalPlan::Join(join) => {
                 self.join(join, inputs, &scope)?;
@@ -200,7 +202,8 @@ impl Pass {
             let mut a = self.whole_expression(left, &inputs[0])?;
             let mut b = self.whole_expression(right, &inputs[1])?;
             self.unify(vec![&mut a, &mut b], Purpose::Comparison)?;
-            (*left, *right) = (a.expr, b.expr);
+            *left = a.expr;
+            *right = b.expr;
         }
         if let Some(filter) = &mut join.filter {
             let condition = self.whole_expression(filter, both)?;

@@ -44,7 +44,8 @@ impl Value {
     /// Reads a `numeric` literal.
     pub(super) fn decimal(text: &str) -> Option<Self> {
         let number = Number::parse(text.trim()).filter(|number| number.scale <= MAX_SCALE)?;
-        let (whole, scale) = (number.length() - number.scale, number.scale.max(0));
+        let whole = number.length() - number.scale;
+        let scale = number.scale.max(0);
         let digits = number.at(scale).filter(|_| whole + scale <= 76)?;
         // A value beyond `bigint` is likely to overflow 128 bits in a product.
         let value = match (whole.max(0) + scale).max(1) as u8 {

@@ -42,7 +42,8 @@ proptest! {
 
 #[tokio::test]
 async fn a_loaded_key_takes_under_40_bytes_across_upload_parts() {
-    let (lake, entries) = (Lake::new(), loaded(0..250_000));
+    let lake = Lake::new();
+    let entries = loaded(0..250_000);
     let runs = lake.layer(&entries, Ordinals::ANY).await;
     assert!((8 << 20..40 * 250_000).contains(&runs[0].size), "{runs:?}");
     assert!(lake.scanned(&runs).await == entries);
@@ -56,7 +57,8 @@ async fn a_loaded_key_takes_under_40_bytes_across_upload_parts() {
 
 #[tokio::test]
 async fn damage_is_reported_and_not_cached() {
-    let (lake, entries) = (Lake::new(), loaded(0..130));
+    let lake = Lake::new();
+    let entries = loaded(0..130);
     let runs = lake.layer(&entries, Ordinals::ANY).await;
     let bytes = lake.store.get(&runs[0].path).await.unwrap();
     for at in (5..bytes.len()).step_by(23).chain(bytes.len() - 160..bytes.len()) {
@@ -75,7 +77,8 @@ async fn damage_is_reported_and_not_cached() {
 
 #[tokio::test]
 async fn a_run_is_not_read_for_keys_outside_its_bounds() {
-    let (lake, entries) = (Lake::new(), loaded(0..100));
+    let lake = Lake::new();
+    let entries = loaded(0..100);
     let runs = lake.layer(&entries[1..], Ordinals::of([Some("E-0"), Some("E-9999")])).await;
     lake.store.delete(&runs[0].path).await.unwrap();
     assert!(lake.lookup(&runs, &entries[..1], Ordinals::ANY).await.is_ok());
@@ -87,7 +90,8 @@ async fn a_run_is_not_read_for_keys_outside_its_bounds() {
 #[tokio::test]
 async fn filters_that_fit_stay_cached_and_reject_almost_all_new_keys() {
     let lake = Lake { cache: Arc::new(BlockCache::new(20_000)), ..Lake::new() };
-    let (entries, mut runs) = (loaded(0..2000), Vec::new());
+    let entries = loaded(0..2000);
+    let mut runs = Vec::new();
     for _ in 0..4 {
         runs.extend(lake.layer(&entries, Ordinals::ANY).await);
     }

@@ -29,7 +29,8 @@ fn fixture(name: &str, written: &str) -> String {
 
 #[tokio::test]
 async fn the_bytes_of_a_compact_run_are_frozen() {
-    let (lake, mut entries) = (Lake::new(), [frozen_entries(), loaded(0..130)].concat());
+    let lake = Lake::new();
+    let mut entries = [frozen_entries(), loaded(0..130)].concat();
     entries.sort_by_key(|entry| entry.key);
     let parts = PartWriter::new(&lake.store, "index/compact.run".into());
     let mut writer = Writer::new(FileId(Uuid::nil()), parts, 7, entries.len());

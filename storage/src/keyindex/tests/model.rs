@@ -58,7 +58,8 @@ async fn write(
 
 async fn against_a_map(commits: Vec<Commit>, upgrade_at: i64, cache: usize) {
     let mut lake = Lake { cache: Arc::new(BlockCache::new(cache)), ..Lake::new() };
-    let (mut state, mut map) = (BucketState::default(), BTreeMap::<Key, Entry>::new());
+    let mut state = BucketState::default();
+    let mut map = BTreeMap::<Key, Entry>::new();
     let mut background = SilverDelta::default();
     for (version, (first, count, sessions, steps)) in (0i64..).zip(commits) {
         let target = lake.target();
@@ -112,7 +113,8 @@ proptest! {
 
 /// Returns the runs that distinct, evenly spread keys would produce.
 fn simulated(count: u64, (first, last): (u128, u128), bits: u32, order: u64) -> Vec<IndexRun> {
-    let (mut runs, mut next) = (Vec::new(), Some(first));
+    let mut runs = Vec::new();
+    let mut next = Some(first);
     while let Some(start) = next.filter(|start| *start <= last) {
         let end = last.min(start | (u128::MAX >> bits));
         let share = ((end - start) as f64 + 1.0) / ((last - first) as f64 + 1.0);
@@ -133,7 +135,8 @@ fn simulated(count: u64, (first, last): (u128, u128), bits: u32, order: u64) -> 
 fn simulate_merges(state: &mut BucketState) -> u64 {
     let mut written = 0;
     while let Some(plan) = plan_merge(state) {
-        let (count, order) = (entries(&plan.inputs), plan.inputs.last().unwrap().level_order);
+        let count = entries(&plan.inputs);
+        let order = plan.inputs.last().unwrap().level_order;
         assert!(count <= LIMITS.step);
         let range = hull(plan.inputs.iter().map(IndexRun::range));
         let outputs = simulated(count, range, plan.prefix_bits, order);
@@ -145,7 +148,8 @@ fn simulate_merges(state: &mut BucketState) -> u64 {
 
 #[test]
 fn a_hundred_million_keys_are_rewritten_about_twice() {
-    let (mut state, mut written) = (BucketState::default(), 0);
+    let mut state = BucketState::default();
+    let mut written = 0;
     for order in 1..=400 {
         let count = if order % 21 == 0 { 900 } else { 200_000 + order * 7919 % 120_000 };
         state.index.extend(simulated(count, (0, u128::MAX), 1, order));

@@ -147,7 +147,8 @@ async fn entries_merged_with_older_runs_are_written_once() {
     let (mut lake, counting) = over(Counting::default());
     let old = lake.run(&[entry(1, 1), entry(2, 1)]).await;
     let before = counting.puts.load(Ordering::SeqCst);
-    let (fresh, mut delta) = (vec![entry(2, 2), entry(3, 1)], SilverDelta::default());
+    let fresh = vec![entry(2, 2), entry(3, 1)];
+    let mut delta = SilverDelta::default();
     add_run(&lake.target(), &[old], fresh, Ordinals::ANY, &mut delta).await.unwrap();
     assert_eq!(counting.puts.load(Ordering::SeqCst), before + 1);
     assert_eq!(

@@ -112,7 +112,8 @@ impl Reader {
     /// The block that would hold the key.
     fn block_of(&self, key: &Key) -> Option<usize> {
         let first = |i: usize| &self.footer[i * BLOCK_BYTES..i * BLOCK_BYTES + 16];
-        let (mut low, mut high) = (0, self.blocks);
+        let mut low = 0;
+        let mut high = self.blocks;
         while low < high {
             let middle = (low + high) / 2;
             if first(middle) <= key.as_slice() {
@@ -201,7 +202,8 @@ impl Block {
 
     /// The entry of a key.
     fn find(&self, key: &Key) -> Result<Option<Entry>> {
-        let (mut low, mut high) = (0, self.len());
+        let mut low = 0;
+        let mut high = self.len();
         while low < high {
             let middle = (low + high) / 2;
             match self.key(middle).cmp(key.as_slice()) {

@@ -31,7 +31,8 @@ impl Base {
             State::Live { file, row } => (Some(file), u64::from(row)),
             State::Tombstone => (None, 0),
         };
-        let (version, partition_at) = (entry.version as u64, entry.partition_at as u64);
+        let version = entry.version as u64;
+        let partition_at = entry.partition_at as u64;
         let values = [version, entry.commit.0, entry.address.offset, partition_at, row];
         Self { shard: entry.address.shard.0, file, values }
     }
@@ -71,14 +72,16 @@ pub(super) fn encode(entries: &[Pending], out: &mut Vec<u8>) {
         out.extend_from_slice(&(entry.key - first.key).to_le_bytes());
         out.truncate(out.len() - 16 + key_bytes);
     }
-    let (mut bits, mut filled) = (0u128, 0usize);
+    let mut bits = 0u128;
+    let mut filled = 0usize;
     for entry in entries {
         for (field, width) in entry.fields.iter().zip(&widths) {
             bits |= u128::from(*field) << filled;
             filled += usize::from(*width);
             if filled >= 64 {
                 out.extend_from_slice(&(bits as u64).to_le_bytes());
-                (bits, filled) = (bits >> 64, filled - 64);
+                bits = bits >> 64;
+                filled = filled - 64;
             }
         }
     }
@@ -138,7 +141,8 @@ impl<'a> Block<'a> {
 
     /// Returns the position of a key.
     pub fn position(&self, key: u128) -> Option<usize> {
-        let (mut low, mut size) = (0, self.entries);
+        let mut low = 0;
+        let mut size = self.entries;
         while size > 1 {
             let half = size / 2;
             low += half * usize::from(self.key(low + half) <= key);

@@ -76,7 +76,8 @@ impl Writer {
 
     /// Adds an entry. The caller ensures that keys ascend.
     pub fn push(&mut self, entry: &Entry) {
-        let (key, own) = (u128::from_be_bytes(entry.key), Base::of(entry));
+        let key = u128::from_be_bytes(entry.key);
+        let own = Base::of(entry);
         let number = self.base_for(&own, entry.commit.0);
         let fields = own.fields(number, &self.footer.bases[number]);
         self.block.push(Pending { key, hash: entry.hash, fields });

@@ -220,7 +220,8 @@ impl Lake<'_> {
         for one in configurations.iter().filter(|c| {
             *c.status() == IntelligentTieringStatus::Enabled && !c.tierings().is_empty()
         }) {
-            let (filter, and) = (one.filter(), one.filter().and_then(|f| f.and()));
+            let filter = one.filter();
+            let and = one.filter().and_then(|f| f.and());
             let scope = Scope {
                 prefix: filter
                     .and_then(|f| f.prefix())
@@ -421,10 +422,8 @@ mod tests {
             (200, format!("<LifecycleConfiguration>{rule}</LifecycleConfiguration>"))
         };
         let tiers = |inner: &str| {
-            let (open, close) = (
-                "<ListBucketIntelligentTieringConfigurationsOutput>",
-                "</ListBucketIntelligentTieringConfigurationsOutput>",
-            );
+            let open = "<ListBucketIntelligentTieringConfigurationsOutput>";
+            let close = "</ListBucketIntelligentTieringConfigurationsOutput>";
             (200, format!("{open}<IsTruncated>false</IsTruncated>{inner}{close}"))
         };
         let archives = "<IntelligentTieringConfiguration><Id>cold</Id><Status>Enabled</Status><Tiering><AccessTier>ARCHIVE_ACCESS</AccessTier>\

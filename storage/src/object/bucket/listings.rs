@@ -23,7 +23,8 @@ pub(super) async fn limited(page: HttpResponse) -> Result<HttpResponse, HttpErro
         HttpError::new(HttpErrorKind::Decode, std::io::Error::other(message))
     };
     let (head, body) = page.into_parts();
-    let (mut chunks, mut xml) = (body.bytes_stream(), Vec::new());
+    let mut chunks = body.bytes_stream();
+    let mut xml = Vec::new();
     while let Some(chunk) = chunks.try_next().await? {
         if xml.len() + chunk.len() > MAX_BYTES {
             return Err(exceeded(format!("{} MiB", MAX_BYTES >> 20)));

@@ -45,8 +45,8 @@ impl MockS3 {
     pub async fn start(respond: impl Fn(&str) -> (u16, String) + Send + Sync + 'static) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let config = at(listener.local_addr().unwrap().port());
-        let (requests, respond): (_, Arc<Responder>) =
-            (Arc::new(Mutex::new(Vec::new())), Arc::new(Box::new(respond)));
+        let requests = Arc::new(Mutex::new(Vec::new()));
+        let respond: Arc<Responder> = Arc::new(Box::new(respond));
         let seen = Arc::clone(&requests);
         tokio::spawn(async move {
             while let Ok((connection, _)) = listener.accept().await {
@@ -60,7 +60,8 @@ impl MockS3 {
 async fn serve(connection: TcpStream, requests: Arc<Mutex<Vec<String>>>, respond: Arc<Responder>) {
     let mut connection = BufReader::new(connection);
     loop {
-        let (mut first, mut length) = (String::new(), 0);
+        let mut first = String::new();
+        let mut length = 0;
         if connection.read_line(&mut first).await.unwrap_or(0) == 0 {
             return;
         }

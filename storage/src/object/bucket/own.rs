@@ -136,10 +136,8 @@ mod tests {
     #[test]
     fn equivalent_addresses_match_the_lake_and_others_do_not() {
         let own = |config: &StoreConfig| OwnBucket::of(config, ClusterId::generate()).unwrap();
-        let (aws, minio) = (
-            own(&at("s3://lake/prod/node", None)),
-            own(&at("s3://lake/prod/node", Some("https://minio.example.com"))),
-        );
+        let aws = own(&at("s3://lake/prod/node", None));
+        let minio = own(&at("s3://lake/prod/node", Some("https://minio.example.com")));
         for url in [
             "s3://lake/prod/node",
             "s3://lake/prod/node/",
@@ -219,10 +217,8 @@ mod tests {
         })
         .await;
         let lake = at("s3://lake/prod/node", Some("https://minio.example.com"));
-        let (own, other) = (
-            OwnBucket::of(&lake, cluster).unwrap(),
-            OwnBucket::of(&lake, ClusterId::generate()).unwrap(),
-        );
+        let own = OwnBucket::of(&lake, cluster).unwrap();
+        let other = OwnBucket::of(&lake, ClusterId::generate()).unwrap();
         let source = |url: &str| StoreConfig { url: url.into(), ..server.config.clone() };
         for (url, is_lake) in [
             ("s3://alias", true),

@@ -180,7 +180,8 @@ pub async fn check_bucket(
     prefix: &str,
 ) -> Result<Vec<String>> {
     check_reachable(config, store, bucket, prefix).await?;
-    let (client, lake) = (client(config, bucket, store).await?, Lake { bucket, prefix });
+    let client = client(config, bucket, store).await?;
+    let lake = Lake { bucket, prefix };
     let mut warnings = lifecycle::check(&client, &lake).await?;
     let versioning = lifecycle::versioning_warning(&client, &lake).await;
     warnings.extend(versioning.unwrap_or_else(|e| Some(e.message)));

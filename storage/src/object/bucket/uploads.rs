@@ -33,7 +33,8 @@ impl Uploads {
         let client = s3::client(&self.config, &self.bucket, &self.s3).await?;
         let below =
             if self.prefix.is_empty() { String::new() } else { format!("{}/", self.prefix) };
-        let (mut aborted, mut after) = (0, (None, None));
+        let mut aborted = 0;
+        let mut after = (None, None);
         for _ in 0..PAGES {
             let (key, id) = after;
             let list = client

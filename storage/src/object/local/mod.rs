@@ -314,7 +314,9 @@ struct LocalUpload {
 #[async_trait]
 impl MultipartUpload for LocalUpload {
     fn put_part(&mut self, data: PutPayload) -> UploadPart {
-        let (file, dest, mut at) = (self.file.clone(), self.dest.clone(), self.offset);
+        let file = self.file.clone();
+        let dest = self.dest.clone();
+        let mut at = self.offset;
         self.offset += data.content_length() as u64;
         blocking(move || {
             for part in data.iter() {
@@ -328,7 +330,9 @@ impl MultipartUpload for LocalUpload {
 
     async fn complete(&mut self) -> Result<PutResult> {
         self.finished = true;
-        let (file, staged, dest) = (self.file.clone(), self.staged.clone(), self.dest.clone());
+        let file = self.file.clone();
+        let staged = self.staged.clone();
+        let dest = self.dest.clone();
         blocking(move || publish(&file, &staged, &dest, false)).await
     }
 

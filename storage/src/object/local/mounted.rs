@@ -58,7 +58,8 @@ mod tests {
     #[test]
     fn an_empty_mount_point_is_rejected_until_the_lake_is_remounted() {
         let dir = tempfile::tempdir().unwrap();
-        let (lake, away) = (dir.path().join("lake"), dir.path().join("away"));
+        let lake = dir.path().join("lake");
+        let away = dir.path().join("away");
         fs::create_dir_all(lake.join("_lakewright")).unwrap();
         let mounted = Mounted::new(&lake).unwrap();
         fs::write(lake.join(CLUSTER_MARKER), "").unwrap();

@@ -268,7 +268,8 @@ impl Validator<'_> {
 
     fn pack(&mut self, raw: &RawPack, rates: &Arc<CurrencyRates>) -> Vec<Entity> {
         let mut heads: Vec<(String, String)> = Vec::new();
-        let (mut entities, mut definitions) = (Vec::new(), Vec::new());
+        let mut entities = Vec::new();
+        let mut definitions = Vec::new();
         for (i, value) in raw.entities.iter().enumerate() {
             self.at = (i, HEAD, 0);
             let Some(whole) = self.inherit(value, &definitions) else { continue };

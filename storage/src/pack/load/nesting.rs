@@ -10,7 +10,8 @@ const MAX_OPEN_BRACKETS: usize = 1_024;
 pub(super) fn check(files: &[(String, Vec<u8>)]) -> Result<(), PackFaults> {
     let is_yaml = |path: &str| path.ends_with(".yaml") || path.ends_with(".yml");
     for (file, content) in files.iter().filter(|(path, _)| is_yaml(path)) {
-        let (mut line, mut open) = (1, 0_usize);
+        let mut line = 1;
+        let mut open = 0_usize;
         for byte in content {
             match byte {
                 b'\n' => line += 1,

@@ -57,7 +57,8 @@ impl RawClusters {
         if index.layer != Layer::Silver {
             return Err(format!("index {} must be on a Silver table", index.name));
         }
-        let (table, by) = (&index.table, &self.by);
+        let table = &index.table;
+        let by = &self.by;
         let fields = || entities.iter().filter(|e| e.table() == table).flat_map(Entity::fields);
         if fields().all(|field| field.name != *by) {
             return Err(format!("{table} has no column {by}"));

@@ -259,7 +259,8 @@ search:
   - {name: brief, table: note, text: [body], chunking: {max_tokens: 100, overlap_tokens: 0}}
 "#;
         let pack = parse(platinum).unwrap();
-        let (notes, brief) = (&pack.search()[0], &pack.search()[1]);
+        let notes = &pack.search()[0];
+        let brief = &pack.search()[1];
         assert_eq!(notes.chunking, super::Chunking::default());
         assert_eq!((brief.chunking.max_tokens, brief.chunking.separators.len()), (100, 4));
         assert_ne!(notes.fingerprint(), brief.fingerprint());

@@ -90,10 +90,13 @@ async fn merge(c: &SilverContext, state: &mut BucketState, ops: &[Op]) {
 
 #[tokio::test]
 async fn a_file_beyond_the_budget_is_drained_between_merges() {
-    let (c, mut state) = (context(), BucketState { buckets: 1, ..BucketState::default() });
+    let c = context();
+    let mut state = BucketState { buckets: 1, ..BucketState::default() };
     let op = |key, version, delete| Op { key, version, content: version as u8, delete };
     merge(&c, &mut state, &(0..200).map(|key| op(key, 1, false)).collect::<Vec<_>>()).await;
-    let (large, mut untouched, mut steps) = (state.files[0].id, state.clone(), 0);
+    let large = state.files[0].id;
+    let mut untouched = state.clone();
+    let mut steps = 0;
     while state.files.iter().any(|file| file.id == large) {
         let plan = CompactionPlan { max_rows: 10, ..CompactionPlan::of(vec![large]) };
         let (delta, _) = execute(c.clone(), &state, &plan).await.unwrap();

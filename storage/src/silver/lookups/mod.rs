@@ -92,8 +92,9 @@ impl Lookups {
 
     /// Returns a copy that reads no source tables and uses only the records' values.
     pub fn without_tables(&self) -> Self {
-        let (store, lookups, fields) =
-            (self.store.clone(), self.lookups.clone(), self.fields.clone());
+        let store = self.store.clone();
+        let lookups = self.lookups.clone();
+        let fields = self.fields.clone();
         Self {
             store,
             lookups,
@@ -325,7 +326,8 @@ impl Lookups {
             if tuples.is_empty() {
                 break;
             }
-            let (step, next) = (&lookup.steps[i], &lookup.steps[i + 1]);
+            let step = &lookup.steps[i];
+            let next = &lookup.steps[i + 1];
             let on: Vec<&str> = step.on.iter().map(|(theirs, _)| theirs.as_str()).collect();
             let onward: Vec<&str> = next.on.iter().map(|(_, ours)| ours.as_str()).collect();
             let mut before = Tuples::default();

@@ -24,7 +24,8 @@ const COLUMNS: [&str; 2] = ["_flags", "_extra"];
 /// Returns each row's annotation hash, which is 0 if it has none.
 fn hashes(rows: &RecordBatch) -> Result<impl Iterator<Item = u128> + '_> {
     let flags = column(rows, "_flags")?.as_list::<i32>();
-    let (names, ends) = (flags.values().as_string::<i32>(), flags.value_offsets());
+    let names = flags.values().as_string::<i32>();
+    let ends = flags.value_offsets();
     let extra = column(rows, "_extra")?.as_string::<i32>();
     Ok(extra.iter().enumerate().map(move |(row, extra)| {
         let hash = extra.map_or(0, |json| xxh3_128(json.as_bytes()));

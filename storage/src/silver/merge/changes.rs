@@ -209,7 +209,9 @@ struct Part<'a> {
 impl Part<'_> {
     /// Divides the inputs among files of bounded size, preserving order.
     fn bounded(self) -> Vec<Self> {
-        let (mut full, mut open, mut bytes) = (Vec::new(), Self::default(), 0);
+        let mut full = Vec::new();
+        let mut open = Self::default();
+        let mut bytes = 0;
         for (shares, is_spliced) in [(self.copied, false), (self.spliced, true)] {
             for share in shares.into_iter().filter(|share| !share.rows.is_empty()) {
                 if bytes >= BYTES_PER_FILE {
@@ -237,7 +239,8 @@ pub(crate) async fn write_changes(
 ) -> Result<Vec<DataFile>> {
     let files: HashMap<FileId, &DataFile> =
         state.files.iter().chain(added).map(|f| (f.id, f)).collect();
-    let (mut copied, mut spliced) = (Vec::new(), Vec::new());
+    let mut copied = Vec::new();
+    let mut spliced = Vec::new();
     changed.before.retain(|file, _| !context.lost_files.contains(file));
     if context.keeps_versions {
         for file in added {
@@ -278,7 +281,8 @@ pub(crate) async fn write_changes(
         [only] => only.spliced = spliced,
         _ => parts.push(Part { spliced, ..Part::default() }),
     }
-    let (span, mut written) = (span(state.watermark, to), Vec::new());
+    let span = span(state.watermark, to);
+    let mut written = Vec::new();
     for part in parts.into_iter().flat_map(Part::bounded) {
         written.push(write_part(context, part, span, Origin { to, cause }).boxed());
     }
@@ -365,9 +369,11 @@ fn read(
     context: &SilverContext,
     share: &FileChanges<'_>,
 ) -> BoxStream<'static, Result<RecordBatch>> {
-    let (store, file, schema) =
-        (context.store.clone(), share.file.clone(), Arc::clone(&context.changes_schema));
-    let (wanted, needs_keys) = (share.rows.clone(), share.keys.is_none());
+    let store = context.store.clone();
+    let file = share.file.clone();
+    let schema = Arc::clone(&context.changes_schema);
+    let wanted = share.rows.clone();
+    let needs_keys = share.keys.is_none();
     let table = Arc::clone(share.schema);
     prefetch(async move {
         let columns: Vec<&str> = schema

@@ -54,7 +54,9 @@ impl MergeSession {
         // A session either applies commits or refreshes lookups.
         let cause = if outcomes.is_empty() { Cause::Lookup } else { Cause::Source };
         let mut delta = SilverDelta { outcomes, ..SilverDelta::default() };
-        let (file_ids, states, mut dead) = (files.ids(), slots.into_states(), dead_old);
+        let file_ids = files.ids();
+        let states = slots.into_states();
+        let mut dead = dead_old;
         dead.extend(dead_new.into_iter().map(|(n, rows)| (file_ids[n as usize], rows)));
         let changed = (ending != Ending::WithoutChanges)
             .then(|| ChangedRows::of(states.iter(), &appends, &file_ids, replaced_keys));

@@ -138,7 +138,8 @@ impl KeyState {
                     // The entry advances, so that a replay of a record in between is stale.
                     counts.unchanged += 1;
                     self.entry = Some(Entry { partition_at: old.partition_at, ..new.entry });
-                    (self.seen, self.unhashed) = (true, 0);
+                    self.seen = true;
+                    self.unhashed = 0;
                     return Effect::default();
                 }
                 if is_same && new.entry.version == old.version {
@@ -200,7 +201,8 @@ impl KeyState {
     fn set(&mut self, new: Incoming, partition_at: i64) -> Effect {
         let ends = self.place.replace(Place::Batch(new.row));
         self.entry = Some(Entry { partition_at, ..new.entry });
-        (self.dirty, self.unhashed) = (true, 0);
+        self.dirty = true;
+        self.unhashed = 0;
         Effect { ends, writes: true }
     }
 

@@ -140,7 +140,8 @@ impl Files {
             else {
                 break;
             };
-            let (month, before) = (month.clone(), largest.writer.memory());
+            let month = month.clone();
+            let before = largest.writer.memory();
             largest.writer.end_row_group().await?;
             if largest.writer.memory() * 2 > before {
                 self.close(context, Some(month), span).await?;

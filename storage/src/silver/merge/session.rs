@@ -177,7 +177,8 @@ impl MergeSession {
         let ordinals = source_keys.map_or(Ordinals::ANY, Ordinals::of);
         self.ordinals = self.ordinals.union(ordinals);
         let may_exist = self.index.overlaps(ordinals);
-        let (mut numbers, mut unknown) = (Vec::with_capacity(keys.len()), Vec::<Key>::new());
+        let mut numbers = Vec::with_capacity(keys.len());
+        let mut unknown = Vec::<Key>::new();
         let columns = NameColumns::of(rows);
         if !self.appends.is_empty() && !columns.are_known() {
             return Err(StorageError::corrupt("a batch", "a key has no scope or source key"));

@@ -107,7 +107,8 @@ impl AlignedRows {
             .collect::<Option<_>>()?;
         let mut live = written.iter().zip(&places).peekable();
         let mut at = *written.first()?;
-        let (mut picks, mut dead) = (Vec::with_capacity(rows as usize), Vec::new());
+        let mut picks = Vec::with_capacity(rows as usize);
+        let mut dead = Vec::new();
         for place in 0..rows {
             match live.next_if(|(_, p)| **p == place) {
                 Some((row, _)) => at = *row,

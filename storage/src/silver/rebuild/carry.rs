@@ -107,7 +107,8 @@ impl Carry<'_> {
 
     /// Returns the rows to copy, by number, and the placeholders of the others.
     fn classify(&self, rows: Vec<Row>) -> (Vec<(u64, Entry)>, Vec<Entry>) {
-        let (mut copied, mut placeholders) = (Vec::new(), Vec::new());
+        let mut copied = Vec::new();
+        let mut placeholders = Vec::new();
         for row in rows.into_iter().filter(|row| !self.withdrawn.contains(row.record.2)) {
             if has_expired(self.retained, row.record.2) {
                 copied.push((row.number, row.entry));
@@ -141,10 +142,12 @@ impl Carry<'_> {
         };
         let span = span(self.live.watermark, self.live.watermark);
         let wanted: RoaringTreemap = rows.iter().map(|(number, _)| *number).collect();
-        let (mut files, mut rows) = (Files::compacted(), rows.iter_mut());
+        let mut files = Files::compacted();
+        let mut rows = rows.iter_mut();
         let mut batches = rows_at(&c.store, file, &wanted, None).await?;
         while let Some(stored) = batches.try_next().await? {
-            let (mut batch, count) = (adapt(&stored, &c.schema)?, stored.num_rows());
+            let mut batch = adapt(&stored, &c.schema)?;
+            let count = stored.num_rows();
             require_all_values(&stored, &batch)?;
             if let Some(lookups) = &c.lookups {
                 batch = lookups.fill_record_columns(stored.schema_ref(), batch)?;
@@ -207,7 +210,8 @@ impl Decisions {
                 deletes.entry(key(&batch.keys, row)?).or_default().push(row);
             }
         }
-        let (keys, mut winners) = (deletes.keys().copied().collect::<Vec<_>>(), Vec::new());
+        let keys = deletes.keys().copied().collect::<Vec<_>>();
+        let mut winners = Vec::new();
         self.0.lookup(&keys, |entry| winners.push(entry)).await?;
         let offsets = column(&batch.rows, "_address_offset")?.as_primitive::<Int64Type>();
         for winner in winners {
@@ -233,13 +237,16 @@ pub(super) async fn entries_of(
 ) -> Result<(Vec<Entry>, Names)> {
     let first = range.start as u32;
     let mut all = Names::default();
-    let (mut entries, mut scratch) = (Vec::new(), Vec::new());
+    let mut entries = Vec::new();
+    let mut scratch = Vec::new();
     let mut batches = rows_between(&c.store, file, range, &COLUMNS).await?;
     while let Some(batch) = batches.try_next().await? {
         let numbers =
             |at: usize| column(&batch, COLUMNS[at]).map(|a| a.as_primitive::<Int64Type>());
-        let (shards, offsets) = (numbers(0)?, numbers(1)?);
-        let (commits, versions) = (numbers(2)?, numbers(3)?);
+        let shards = numbers(0)?;
+        let offsets = numbers(1)?;
+        let commits = numbers(2)?;
+        let versions = numbers(3)?;
         let names = column(&batch, "_source_key")?.as_string::<i32>();
         let scopes = column(&batch, "_key_scope")?.as_string::<i32>();
         let times = column(&batch, "_partition_at")?.as_primitive::<TimestampMicrosecondType>();
@@ -317,7 +324,8 @@ pub(super) async fn filter_index(
     keeps: &(dyn Fn(&Entry) -> bool + Sync),
 ) -> Result<Vec<IndexRun>> {
     let index = KeyIndex::open(&c.store, runs, &c.blocks).await?;
-    let (mut entries, mut writer) = (Merged::open(index.runs()).await?, layer_writer(c, runs));
+    let mut entries = Merged::open(index.runs()).await?;
+    let mut writer = layer_writer(c, runs);
     while let Some(entry) = entries.next().await? {
         if keeps(&entry) {
             writer.add(&entry).await?;

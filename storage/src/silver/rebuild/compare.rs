@@ -70,7 +70,8 @@ pub async fn compare(
     let theirs =
         Digests::of(rebuilt.context, rebuilt.state, rebuilt.context, &columns, read).await?;
     out.rows = ours.rows;
-    let (mut a, mut b) = (ours.in_order().await?, theirs.in_order().await?);
+    let mut a = ours.in_order().await?;
+    let mut b = theirs.in_order().await?;
     let mut distinct = 0u64;
     let mut pairs = Pairs::open(&mut a, &mut b).await?;
     while let Some((left, right)) = pairs.next().await? {
@@ -85,7 +86,8 @@ pub async fn compare(
         out.fault(format!("{duplicates} live rows have duplicate keys; run `table verify` without `--from-bronze` \
          to list them"));
     }
-    let (ours, theirs) = (live.state.live_rows, rebuilt.state.live_rows);
+    let ours = live.state.live_rows;
+    let theirs = rebuilt.state.live_rows;
     if ours != out.rows || ours != theirs {
         out.fault(format!(
             "live row counts differ: {ours} in the catalog, {} in the files and {theirs} \
@@ -103,7 +105,8 @@ async fn compare_index(live: Side<'_>, rebuilt: Side<'_>, out: &mut Comparison) 
     let theirs =
         KeyIndex::open(&rebuilt.context.store, &rebuilt.state.index, &rebuilt.context.blocks)
             .await?;
-    let (mut a, mut b) = (Merged::open(ours.runs()).await?, Merged::open(theirs.runs()).await?);
+    let mut a = Merged::open(ours.runs()).await?;
+    let mut b = Merged::open(theirs.runs()).await?;
     let mut pairs = Pairs::open(&mut a, &mut b).await?;
     while let Some((left, right)) = pairs.next().await? {
         let left = left.filter(|entry| !entry.is_removal());
@@ -159,7 +162,8 @@ async fn row_fault(
     right: Option<Entry>,
 ) -> Result<String> {
     let read = |side: Side<'_>, entry: Option<Entry>| {
-        let (context, state) = (side.context.clone(), side.state.clone());
+        let context = side.context.clone();
+        let state = side.state.clone();
         async move {
             match entry {
                 Some(e) => row_at(&context, &state, e.state).await,
@@ -167,7 +171,8 @@ async fn row_fault(
             }
         }
     };
-    let (ours, theirs) = (read(live, left).await?, read(rebuilt, right).await?);
+    let ours = read(live, left).await?;
+    let theirs = read(rebuilt, right).await?;
     Ok(match (&ours, &theirs) {
         (Some(l), Some(r)) => {
             let compared = super::digest::compared_columns(live.context);
@@ -224,7 +229,8 @@ impl<'a> Pairs<'a> {
             (Some(l), Some(r)) => l.key.min(r.key),
             (Some(e), None) | (None, Some(e)) => e.key,
         };
-        let (left, right) = (left.filter(|e| e.key == least), right.filter(|e| e.key == least));
+        let left = left.filter(|e| e.key == least);
+        let right = right.filter(|e| e.key == least);
         if left.is_some() {
             self.heads.0 = self.sides.0.next().await?;
         }

@@ -68,9 +68,11 @@ pub(super) async fn differences_of(
         }
     }
     let [ours, theirs] = digests(&live, replaced, &rebuilt, scratch, Purpose::Pairs).await?;
-    let (mut a, mut b) = (ours.in_order().await?, theirs.in_order().await?);
+    let mut a = ours.in_order().await?;
+    let mut b = theirs.in_order().await?;
     let mut pairs = Pairs::open(&mut a, &mut b).await?;
-    let (mut differences, mut changed) = (Differences::default(), ChangedRows::default());
+    let mut differences = Differences::default();
+    let mut changed = ChangedRows::default();
     changed.old_schema = Some(Arc::clone(&live.context.schema));
     let place = |state: State| -> Option<Place> {
         match state {
@@ -85,8 +87,8 @@ pub(super) async fn differences_of(
             (Some(_), None) => differences.deleted += 1,
             (None, _) => differences.inserted += 1,
         }
-        let (before, after) =
-            (left.and_then(|e| place(e.state)), right.and_then(|e| place(e.state)));
+        let before = left.and_then(|e| place(e.state));
+        let after = right.and_then(|e| place(e.state));
         on_difference(before, after);
         changed.insert(before, after);
     }
@@ -114,8 +116,10 @@ async fn digests(
     // Dropping the set cancels its task.
     let mut other = JoinSet::new();
     other.spawn({
-        let (context, state) = (rebuilt.context.clone(), rebuilt.state.clone());
-        let (scratch, columns) = (scratch.clone(), columns.clone());
+        let context = rebuilt.context.clone();
+        let state = rebuilt.state.clone();
+        let scratch = scratch.clone();
+        let columns = columns.clone();
         async move {
             Digests::of_rows(&context, &state, None, &scratch, &columns, purpose, &|_| ()).await
         }

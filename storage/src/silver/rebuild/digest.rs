@@ -170,7 +170,8 @@ impl Digests {
             let runs = std::mem::take(&mut self.tiers[tier]).concat();
             let expected = runs.iter().map(|run| run.entries).sum();
             let mut writer = LayerWriter::new(&self.target, 1, expected, Ordinals::ANY);
-            let (mut merged, mut others) = (self.merged(&runs).await?, Vec::new());
+            let mut merged = self.merged(&runs).await?;
+            let mut others = Vec::new();
             while let Some(kept) = merged.next_with(|e| others.push(e.state)).await? {
                 self.duplicates.extend(others.drain(..).map(|other| (other, kept.state)));
                 self.duplicates.truncate(MAX_DUPLICATES);
@@ -323,7 +324,8 @@ fn add(
         let place = places.next().ok_or_else(|| {
             StorageError::corrupt("the file", "it has more rows than the catalog records")
         })?;
-        let (scope, key) = (scopes.value(row), keys.value(row));
+        let scope = scopes.value(row);
+        let key = keys.value(row);
         let key = match purpose {
             Purpose::Index => record_id(context.tenant, &context.entity, scope, key, &mut scratch),
             Purpose::Pairs | Purpose::Sum => {
@@ -360,7 +362,9 @@ mod tests {
 
     #[tokio::test]
     async fn merged_tiers_keep_every_key_and_duplicate() {
-        let (c, state, file) = (context(), BucketState::default(), FileId::generate());
+        let c = context();
+        let state = BucketState::default();
+        let file = FileId::generate();
         let mut digests = Digests::of(&c, &state, &c, &[], &|_| ()).await.unwrap();
         // One duplicate is within a merged tier, and one spans two tiers.
         for key in [60].into_iter().chain((0..70).rev()).chain([61]) {

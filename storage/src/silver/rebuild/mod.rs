@@ -140,7 +140,8 @@ impl Rebuild {
     }
 
     async fn end_session(&mut self) -> Result<()> {
-        (self.rows, self.bytes) = (0, 0);
+        self.rows = 0;
+        self.bytes = 0;
         let Some(session) = self.session.take() else { return Ok(()) };
         let delta = match &mut self.changes {
             None => session.finish_without_changes().await?,
@@ -257,11 +258,13 @@ mod tests {
     #[tokio::test]
     async fn a_rebuild_of_many_sessions_compacts_its_files() {
         let c = context();
-        let (mut many, mut one) = (Rebuild::new(c.clone()), Rebuild::new(c.clone()));
+        let mut many = Rebuild::new(c.clone());
+        let mut one = Rebuild::new(c.clone());
         for n in 1..=70_u8 {
             let op = Op { key: n % 50, version: i64::from(n), content: n, delete: false };
             // These offsets all belong to one month.
-            let (seq, rows) = (CommitSeq(u64::from(n)), batch(&c, u64::from(n) * 21, &[op]));
+            let seq = CommitSeq(u64::from(n));
+            let rows = batch(&c, u64::from(n) * 21, &[op]);
             Box::pin(one.apply(seq, vec![rows.clone()])).await.unwrap();
             Box::pin(many.apply(seq, vec![rows])).await.unwrap();
             Box::pin(many.end_session()).await.unwrap();

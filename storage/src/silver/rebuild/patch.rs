@@ -44,7 +44,8 @@ impl Patch {
         keys.extend(&rebuilt);
         keys.sort_unstable();
         keys.dedup();
-        let (mut replaced, mut sources) = (DeadRows::new(), Vec::new());
+        let mut replaced = DeadRows::new();
+        let mut sources = Vec::new();
         let mut live_rows = live.live_rows + made.live_rows;
         let found = |old: Entry| {
             sources.push(old.address);

@@ -33,7 +33,9 @@ impl Remains {
         unindexed: &HashSet<String>,
         retained: &Retained,
     ) -> Result<Self> {
-        let (mut indexed, mut returned, mut lost_rows) = (live.clone(), Vec::new(), 0);
+        let mut indexed = live.clone();
+        let mut returned = Vec::new();
+        let mut lost_rows = 0;
         for file in &live.files {
             let vector = live.deletion_vectors.iter().find(|of| of.data_file == file.id);
             let is_in = |paths: &HashSet<String>| {
@@ -110,7 +112,8 @@ impl Remains {
             return Ok(Self { lost_rows, is_complete: lost_rows == 0, state });
         }
         let readable: HashSet<FileId> = state.files.iter().map(|file| file.id).collect();
-        let (index, mut lost_rows) = (KeyIndex::open(&c.store, &live.index, &c.blocks).await?, 0);
+        let index = KeyIndex::open(&c.store, &live.index, &c.blocks).await?;
+        let mut lost_rows = 0;
         let count = |entry: Entry| {
             if matches!(entry.state, State::Live { file, .. } if !readable.contains(&file)) {
                 state.live_rows = state.live_rows.saturating_sub(1);
@@ -144,8 +147,8 @@ impl Remains {
     ) -> Result<()> {
         let kept = KeyIndex::open(&c.store, &self.state.index, &c.blocks).await?;
         let replayed = KeyIndex::open(&c.store, &made.index, &c.blocks).await?;
-        let (mut a, mut b) =
-            (Merged::open(kept.runs()).await?, Merged::open(replayed.runs()).await?);
+        let mut a = Merged::open(kept.runs()).await?;
+        let mut b = Merged::open(replayed.runs()).await?;
         let mut pairs = Pairs::open(&mut a, &mut b).await?;
         let mut writer = layer_writer(c, &[self.state.index.as_slice(), &made.index].concat());
         while let Some((own, other)) = pairs.next().await? {

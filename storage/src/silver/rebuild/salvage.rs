@@ -28,7 +28,8 @@ pub async fn salvage(
     retained: &Retained,
     withdrawn: &RecordSet,
 ) -> Result<BucketState> {
-    let (mut runs, mut files) = (Vec::new(), BTreeMap::new());
+    let mut runs = Vec::new();
+    let mut files = BTreeMap::new();
     let listing = list_table(&c.store, c.tenant, &silver_root(c.tenant, &c.name));
     // A part can be listed twice.
     let objects: BTreeMap<String, u64> = listing.try_collect().await?;
@@ -90,8 +91,11 @@ async fn latest(
         State::Tombstone => (true, e.commit),
     };
     let index = KeyIndex::open(&c.store, runs, &c.blocks).await?;
-    let (mut entries, mut writer) = (Merged::open(index.runs()).await?, layer_writer(c, runs));
-    let (mut rows, mut used, mut older) = (0, HashSet::new(), Vec::new());
+    let mut entries = Merged::open(index.runs()).await?;
+    let mut writer = layer_writer(c, runs);
+    let mut rows = 0;
+    let mut used = HashSet::new();
+    let mut older = Vec::new();
     while let Some(mut best) = entries.next_with(|entry| older.push(entry)).await? {
         for entry in older.drain(..) {
             if rank(&entry) > rank(&best) {

@@ -90,7 +90,8 @@ impl Samples {
             })
         };
         for (b, a) in &self.changed {
-            let (b, a) = (row(&old, b)?, row(&new, a)?);
+            let b = row(&old, b)?;
+            let a = row(&new, a)?;
             let names = after.context.schema.fields();
             let differing =
                 b.cells.iter().zip(&a.cells).filter(|((_, b), (_, a))| b.hash != a.hash);
@@ -155,10 +156,8 @@ async fn rows_of(
             current_rows_at(&side.context.store, file, &rows, None, &side.context.schema).await?;
         while let Some(batch) = batches.try_next().await? {
             let batch = conform(&batch, &side.context.schema)?;
-            let (keys, scopes) = (
-                column(&batch, "_source_key")?.as_string::<i32>(),
-                column(&batch, "_key_scope")?.as_string::<i32>(),
-            );
+            let keys = column(&batch, "_source_key")?.as_string::<i32>();
+            let scopes = column(&batch, "_key_scope")?.as_string::<i32>();
             let columns = shown.iter().map(|at| {
                 Ok((*at, batch.column(*at), ArrayFormatter::try_new(batch.column(*at), &options)?))
             });

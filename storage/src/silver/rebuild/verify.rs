@@ -52,15 +52,18 @@ pub async fn verify(
     let digests = Digests::of(context, state, scratch, &[], &|_| ()).await?;
     report.rows = digests.rows;
     let index = KeyIndex::open(&context.store, &state.index, &scratch.blocks).await?;
-    let (mut keys, mut rows) = (Merged::open(index.runs()).await?, digests.in_order().await?);
+    let mut keys = Merged::open(index.runs()).await?;
+    let mut rows = digests.in_order().await?;
     let mut pairs = Pairs::open(&mut keys, &mut rows).await?;
-    let (mut distinct, mut unknown) = (0u64, 0u64);
+    let mut distinct = 0u64;
+    let mut unknown = 0u64;
     while let Some((indexed, there)) = pairs.next().await? {
         let place = |e: Option<Entry>| match e.map(|e| e.state) {
             Some(State::Live { file, row }) => Some((file, row)),
             _ => None,
         };
-        let (indexed, there) = (place(indexed), place(there));
+        let indexed = place(indexed);
+        let there = place(there);
         report.keys += u64::from(indexed.is_some());
         distinct += u64::from(there.is_some());
         match (indexed, there) {

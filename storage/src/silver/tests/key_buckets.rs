@@ -58,8 +58,10 @@ fn division(commits: &Commits) -> Division {
 async fn compare(c: SilverContext, sessions: Vec<(u32, Vec<Vec<Op>>)>) {
     let mut one = BucketState { buckets: 1, ..BucketState::default() };
     let mut many = one.clone();
-    let (mut one_replayed, mut many_replayed) = (BTreeMap::new(), BTreeMap::new());
-    let (mut offset, mut seq) = (0, 0);
+    let mut one_replayed = BTreeMap::new();
+    let mut many_replayed = BTreeMap::new();
+    let mut offset = 0;
+    let mut seq = 0;
     for (doublings, session) in sessions {
         let mut commits = Commits::new();
         for ops in session {

@@ -114,7 +114,8 @@ impl Manifests {
 
 fn version(manifest: &Arc<Manifest>, written: i64, listed: &HashMap<&str, &Part>) -> Candidate {
     let Manifest { folder, version, .. } = &**manifest;
-    let (mut parts, mut awaits) = (Vec::new(), None);
+    let mut parts = Vec::new();
+    let mut awaits = None;
     for file in &manifest.files {
         let path = format!("{folder}{version}{file}");
         // A download or an upload may have lost its folders.

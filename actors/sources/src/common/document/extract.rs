@@ -94,7 +94,8 @@ fn first_heading(text: &str) -> Option<String> {
             _ => {}
         }
     }
-    let (mut title, mut is_image) = (String::new(), false);
+    let mut title = String::new();
+    let mut is_image = false;
     for (event, _) in events {
         match event {
             Event::End(TagEnd::Heading(_)) => break,

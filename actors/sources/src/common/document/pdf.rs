@@ -91,7 +91,8 @@ fn with_listed_widths(pdf: &Document, object: &Object) -> Option<Object> {
 /// Converts a font's `W` array. Returns `None` if it is malformed.
 fn listed(pdf: &Document, widths: &Object) -> Option<Object> {
     let resolve = |object| pdf.dereference(object).ok().map(|(_, resolved)| resolved);
-    let (mut items, mut listed) = (resolve(widths)?.as_array().ok()?.iter(), Vec::new());
+    let mut items = resolve(widths)?.as_array().ok()?.iter();
+    let mut listed = Vec::new();
     while let Some(first) = items.next() {
         let first = resolve(first)?.as_i64().ok()?;
         let widths = match resolve(items.next()?)? {

@@ -134,7 +134,9 @@ impl Parser {
         self.socket.set_write_timeout(timeout)?;
         write_frames(&self.socket, &[name.as_bytes(), bytes])?;
         let read_text = || String::from_utf8(read_frame(&self.socket)?).map_err(io::Error::other);
-        let (status, title, text) = (read_frame(&self.socket)?, read_text()?, read_text()?);
+        let status = read_frame(&self.socket)?;
+        let title = read_text()?;
+        let text = read_text()?;
         Ok(if status == PARSED { Ok((title, text)) } else { Err(text) })
     }
 

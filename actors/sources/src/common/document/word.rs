@@ -111,7 +111,8 @@ enum Node<'a> {
 
 /// Visits the elements that a reader sees.
 fn walk(xml: &str, mut visit: impl FnMut(Node<'_>)) -> Parsed<()> {
-    let (mut reader, mut depth) = (Reader::from_str(xml), 0);
+    let mut reader = Reader::from_str(xml);
+    let mut depth = 0;
     reader.config_mut().expand_empty_elements = true;
     loop {
         match reader.read_event()? {
@@ -212,7 +213,8 @@ struct Styles(HashMap<String, Style>);
 
 impl Styles {
     fn read(xml: &str) -> Parsed<Self> {
-        let (mut all, mut open) = (HashMap::new(), None);
+        let mut all = HashMap::new();
+        let mut open = None;
         walk(xml, |node| match node {
             Node::Start(tag) => match (tag.local_name().into_inner(), &mut open) {
                 ("style", _) => open = attribute(tag, "styleId").map(|id| (id, Style::default())),

@@ -87,9 +87,11 @@ impl<'a> Envelope<'a> {
     pub fn merge(&self, record: &[u8]) -> (Vec<u8>, bool) {
         let Some(own) = members(record) else { return (record.to_vec(), false) };
         let hides = self.has_priority && own.keys().any(|name| self.shared.contains_key(name));
-        let (mut merged, mut copied) = (record.to_vec(), self.shared.clone());
+        let mut merged = record.to_vec();
+        let mut copied = self.shared.clone();
         if hides {
-            (merged, copied) = (b"{}".to_vec(), own.into_iter().chain(copied).collect());
+            merged = b"{}".to_vec();
+            copied = own.into_iter().chain(copied).collect();
         } else {
             copied.retain(|name, _| !own.contains_key(name));
         }

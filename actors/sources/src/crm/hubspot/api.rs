@@ -388,7 +388,8 @@ impl Crm for HubSpot {
     }
 
     async fn deleted(&self, object: &str, after: i64) -> Result<Option<Vec<Record>>, RequestError> {
-        let (mut records, mut token) = (Vec::new(), None);
+        let mut records = Vec::new();
+        let mut token = None;
         loop {
             let Some(page) = self.archived(object, token.as_deref()).await? else {
                 return Ok(None);
@@ -456,8 +457,10 @@ impl Vendor for HubSpot {
     }
 
     fn new(config: Config, network: NetworkPolicy, _: Credentials) -> Result<Self, Error> {
-        let (next, properties) = (Mutex::new(Instant::now()), SchemaCache::default());
-        let (skew, labels) = (Skew::default(), SchemaCache::default());
+        let next = Mutex::new(Instant::now());
+        let properties = SchemaCache::default();
+        let skew = Skew::default();
+        let labels = SchemaCache::default();
         Ok(Self { config, client: client(network)?, skew, next, properties, labels })
     }
 }

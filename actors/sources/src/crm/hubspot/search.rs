@@ -15,7 +15,8 @@ pub fn stamp(object: &str) -> &'static str {
 
 /// Builds the search request for changes starting at `from`.
 pub fn body(object: &str, from: &Cursor) -> Value {
-    let (stamp, at) = (stamp(object), (from.at / 1_000).to_string());
+    let stamp = stamp(object);
+    let at = (from.at / 1_000).to_string();
     let filter = |property: &str, operator: &str, value: &str| json!({"propertyName": property, "operator": operator, "value": value});
     let (filters, order) = match &from.id {
         None => (vec![filter(stamp, "GTE", &at)], stamp),
@@ -97,7 +98,8 @@ mod tests {
         for instants in [1, 2, 3, 7, 1_000] {
             let records: Vec<(u64, i64)> =
                 (1..=1_000).map(|id| (id, (id as i64 % instants) * 1_000)).collect();
-            let (mut met, mut next) = (Vec::new(), Some(Cursor::default()));
+            let mut met = Vec::new();
+            let mut next = Some(Cursor::default());
             while let Some(mark) = next {
                 let (found, then) = page(&mark, search(&records, &body("deals", &mark)));
                 met.extend(found);

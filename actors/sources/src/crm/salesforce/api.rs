@@ -268,7 +268,8 @@ impl Vendor for Salesforce {
         network: NetworkPolicy,
         credentials: Credentials,
     ) -> Result<Self, Error> {
-        let (session, objects) = (Mutex::default(), SchemaCache::default());
+        let session = Mutex::default();
+        let objects = SchemaCache::default();
         Ok(Self {
             config,
             credentials,

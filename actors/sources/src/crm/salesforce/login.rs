@@ -139,7 +139,9 @@ pub async fn log_in(
         return session(request_token(client, config).await?);
     }
     let lease = credentials.lease().await.map_err(RequestError::Failed)?;
-    let (client, mut config, credentials) = (client.clone(), config.clone(), credentials.clone());
+    let client = client.clone();
+    let mut config = config.clone();
+    let credentials = credentials.clone();
     // A separate task, so that a cancelled run does not discard the only valid token.
     let login = tokio::spawn(async move {
         let stored = credentials.read(REFRESH_TOKEN).map_err(RequestError::Failed)?;

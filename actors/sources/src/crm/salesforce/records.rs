@@ -79,7 +79,8 @@ impl Object {
 
     /// Builds the query for one page of changes.
     pub fn changed(&self, from: &Cursor, limit: usize) -> String {
-        let (select, stamp) = (self.select(), self.stamp);
+        let select = self.select();
+        let stamp = self.stamp;
         let at = DateTime::from_timestamp_micros(from.at).unwrap_or_default();
         let at = at.format("%Y-%m-%dT%H:%M:%S%.3fZ");
         let ids = match &from.id {

@@ -149,9 +149,12 @@ impl Engine {
             return self.read_exports(max_bytes);
         }
         self.plan_files()?;
-        let (saved, reported) = (self.state.clone(), self.notices.len());
-        let (mut batch, mut columns) = (BatchBuilder::new(), Vec::new());
-        let (mut partitions, mut started) = (BatchPartitions::default(), Vec::new());
+        let saved = self.state.clone();
+        let reported = self.notices.len();
+        let mut batch = BatchBuilder::new();
+        let mut columns = Vec::new();
+        let mut partitions = BatchPartitions::default();
+        let mut started = Vec::new();
         let mut read =
             self.fill(&mut batch, &mut columns, &mut partitions, &mut started, max_bytes.max(1));
         let arrivals = std::mem::take(&mut self.intake.arrivals);
@@ -163,7 +166,8 @@ impl Engine {
             }
         }
         if let Err(e) = self.save_bookmarks() {
-            (read, self.undo) = (Err(e), true);
+            read = Err(e);
+            self.undo = true;
         }
         if std::mem::take(&mut self.undo) {
             // Roll back. The next step lists again and starts from the same position.
@@ -196,7 +200,8 @@ impl Engine {
     pub(super) fn take_progress(
         &mut self,
     ) -> Result<(SourcePosition, Vec<SourceNotice>), SourceError> {
-        (self.dirty, self.gone) = (false, 0);
+        self.dirty = false;
+        self.gone = 0;
         // An interrupted snapshot must restart from its beginning.
         let position = match (&self.before_export, self.export) {
             (Some(before), Some(_)) => before.clone(),
@@ -270,7 +275,8 @@ impl Engine {
             if c.is_unread {
                 started.push(c.label.strip_suffix('@').unwrap_or(&c.label).to_owned());
             }
-            let (before, count) = (batch.numbered(), batch.records());
+            let before = batch.numbered();
+            let count = batch.records();
             let pulled = pull(&mut c, batch, max_bytes - batch.bytes)?;
             if let Body::Frames(frames) = &mut c.body
                 && std::mem::take(&mut frames.completed)

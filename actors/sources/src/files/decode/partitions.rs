@@ -25,7 +25,8 @@ pub struct Partitions(Vec<(String, Option<String>)>);
 
 /// Decodes `%XX`. Text that does not decode to UTF-8 was not escaped.
 fn unescape(text: &str) -> String {
-    let (mut bytes, mut rest) = (Vec::new(), text.as_bytes());
+    let mut bytes = Vec::new();
+    let mut rest = text.as_bytes();
     while let [first, others @ ..] = rest {
         let escaped = others.get(..2).filter(|_| *first == b'%').and_then(|d| hex::decode(d).ok());
         bytes.push(escaped.as_ref().map_or(*first, |byte| byte[0]));
@@ -109,7 +110,8 @@ impl BatchPartitions {
             batch.payload = records.into();
             return batch;
         }
-        let (mut payload, mut out) = (BinaryViewBuilder::new(), Vec::new());
+        let mut payload = BinaryViewBuilder::new();
+        let mut out = Vec::new();
         for (rows, partitions) in &ranges {
             let members: Vec<String> = partitions.0.iter().map(member).collect();
             for record in rows.clone().map(|row| batch.payload.value(row)) {

@@ -288,9 +288,11 @@ impl Listing {
         extent: &Extent,
         visit: &mut dyn FnMut(FileInfo),
     ) -> Result<(), SourceError> {
-        let (mut visited, mut since) = (0, ThreadTime::now());
+        let mut visited = 0;
+        let mut since = ThreadTime::now();
         let is_selective = !self.is_one_file() && self.asked.is_some();
-        let (mut failure, mut doubtful) = (None, SkippedFiles::new());
+        let mut failure = None;
+        let mut doubtful = SkippedFiles::new();
         self.manifests.lock().clear();
         let url = self.settings.as_ref().filter(|_| self.asked.is_some()).map(|store| &store.url);
         let visit = &mut |file: FileInfo| {
@@ -447,14 +449,17 @@ impl Listing {
             Extent::First => store.list("").take(1).boxed(),
         };
         // Objects are listed in name order, so those of a table surround its log.
-        let (mut table, mut included, mut refused) = (None::<String>, None::<String>, None);
+        let mut table = None::<String>;
+        let mut included = None::<String>;
+        let mut refused = None;
         let listed = loop {
             // A visit may read the object, so it runs outside `block_on`.
             let m = match handle.block_on(objects.try_next()) {
                 Ok(Some(m)) => m,
                 end => break end.map(drop),
             };
-            let (path, time) = (m.location.as_ref().to_owned(), m.last_modified.timestamp_micros());
+            let path = m.location.as_ref().to_owned();
+            let time = m.last_modified.timestamp_micros();
             // Without an ETag, rely on the timestamp.
             let id = m.e_tag.unwrap_or_default();
             let found =

@@ -27,7 +27,8 @@ fn read(root: &Root, file: &FileInfo) -> Result<Option<Arc<Manifest>>, FileError
     let (content, _) = SourceFile::open(root, file)?;
     let mut bytes = Vec::new();
     content.reader(0).take(MAX_MANIFEST_BYTES).read_to_end(&mut bytes)?;
-    let (found, mut parsed) = (Manifest::parse(&file.name, &bytes).map(Arc::new), PARSED.lock());
+    let found = Manifest::parse(&file.name, &bytes).map(Arc::new);
+    let mut parsed = PARSED.lock();
     if parsed.len() >= MAX_REMEMBERED {
         parsed.clear();
     }

@@ -15,7 +15,8 @@ fn append(path: &PathBuf, text: &str) {
 #[tokio::test]
 async fn append_replace_and_truncate_are_distinguished() {
     let dir = tempfile::tempdir().unwrap();
-    let (file, config) = (dir.path().join("a.ndjson"), config(dir.path(), json!({})));
+    let file = dir.path().join("a.ndjson");
+    let config = config(dir.path(), json!({}));
     fs::write(&file, "{\"a\":1}\n{\"a\":2}\n").unwrap();
     let mut reader = open(&config, None).await;
     assert_eq!(drain(&mut reader, 1000).await.payloads.len(), 2);
@@ -54,7 +55,8 @@ async fn append_replace_and_truncate_are_distinguished() {
 #[tokio::test]
 async fn longer_file_with_changed_content_is_not_an_append() {
     let dir = tempfile::tempdir().unwrap();
-    let (file, config) = (dir.path().join("a.ndjson"), config(dir.path(), json!({})));
+    let file = dir.path().join("a.ndjson");
+    let config = config(dir.path(), json!({}));
     let export = |of: usize, stage: &str| -> String {
         (0..of)
             .map(|i| {
@@ -119,7 +121,8 @@ async fn new_reader_finds_files_added_between_runs() {
 #[tokio::test]
 async fn unterminated_line_is_neither_lost_nor_duplicated() {
     let dir = tempfile::tempdir().unwrap();
-    let (file, config) = (dir.path().join("a.ndjson"), config(dir.path(), json!({})));
+    let file = dir.path().join("a.ndjson");
+    let config = config(dir.path(), json!({}));
     fs::write(&file, "{\"a\":1}\n{\"a\":2}").unwrap();
     let got = read(&config, None).await;
     assert_eq!(got.payloads.len(), 2, "a file may end without a newline");
@@ -322,12 +325,14 @@ proptest! {
 #[tokio::test]
 async fn files_added_during_listing_are_not_missed() {
     const FILES: usize = 2_000;
-    let (dir, outside) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let dir = tempfile::tempdir().unwrap();
+    let outside = tempfile::tempdir().unwrap();
     // Enough files for a listing to span several clock ticks.
     for i in 0..FILES {
         fs::write(dir.path().join(format!("old-{i}.ndjson")), "{}\n").unwrap();
     }
-    let (from, to) = (outside.path().to_owned(), dir.path().to_owned());
+    let from = outside.path().to_owned();
+    let to = dir.path().to_owned();
     let coming = tokio::task::spawn_blocking(move || {
         for i in 0..FILES {
             fs::write(from.join("new"), format!("{{\"i\":{i}}}\n")).unwrap();

@@ -89,7 +89,8 @@ async fn restarts_and_lake_failures_keep_each_file_once_and_in_order() {
     let fault = FaultStore::new(Arc::new(InMemory::new()), 3, 0.0);
     let mut shard = Shard { lake: Store::over(fault.clone(), "fault"), ..Shard::new() };
     let records = shard.write(0..400);
-    let (mut reader, mut got) = (shard.reader(), Output::default());
+    let mut reader = shard.reader();
+    let mut got = Output::default();
     for turn in 0.. {
         fault.set_unavailable(turn % 4 == 1);
         if fetch(&mut reader, 200).await.is_ok_and(|fetched| !got.add(fetched)) {
@@ -110,7 +111,8 @@ async fn restarts_and_lake_failures_keep_each_file_once_and_in_order() {
 #[tokio::test]
 async fn a_released_position_finishes_its_pass_in_byte_order() {
     let mut shard = Shard::new();
-    let (mut records, mut got) = (shard.write(0..400), Output::default());
+    let mut records = shard.write(0..400);
+    let mut got = Output::default();
     let mut released = open(&config(shard.dir.path(), json!({})), None).await;
     got.add(fetch(&mut released, 2_500).await.unwrap());
     assert!((200..400).contains(&got.payloads.len()));
@@ -219,7 +221,8 @@ async fn objects_are_compared_by_their_whole_content() {
 
 #[tokio::test]
 async fn an_upload_of_any_duration_is_read_once() {
-    let (mut shard, bucket) = (Shard::new(), Arc::new(super::uploads::Bucket::default()));
+    let mut shard = Shard::new();
+    let bucket = Arc::new(super::uploads::Bucket::default());
     shard.root = Root::Remote(Store::over(bucket.clone(), "memory"), Handle::current());
     for (name, minutes) in [("quick.ndjson", 10), ("slow.ndjson", 30 * 24 * 60)] {
         bucket.put(name, minutes).await;

@@ -182,7 +182,10 @@ async fn csv_dialect_is_detected() {
     };
     let latin =
         |text: &str| text.chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect::<Vec<u8>>();
-    let (comma, semicolon, tab, pipe) = (text(","), text(";"), text("\t"), text("|"));
+    let comma = text(",");
+    let semicolon = text(";");
+    let tab = text("\t");
+    let pipe = text("|");
     let configured = json!({"encoding": "windows-1252"});
     for (name, bytes, delimiter, settings) in [
         ("a.csv", comma.clone().into_bytes(), ',', json!({})),

@@ -143,7 +143,8 @@ async fn the_header_setting_overrides_detection() {
 #[tokio::test]
 async fn quotes_join_lines_only_into_a_valid_record() {
     for (delimiter, before) in [("\t", 1), ("\t", 2_000), (",", 1), (",", 2_000)] {
-        let (first, between) = (numbered(0..before, ",pipe,1"), numbered(0..30_000, ",pipe,1"));
+        let first = numbered(0..before, ",pipe,1");
+        let between = numbered(0..30_000, ",pipe,1");
         let all = before as usize + 30_003;
         for (closing, settings, expected) in [
             ("8,5,1\"", json!({}), all.to_string()),
@@ -192,7 +193,8 @@ async fn backslash_escapes_are_recognized_anywhere() {
 
 #[tokio::test]
 async fn json_lists_become_objects() {
-    let (header, row) = (r#"["sku","n"]"#, r#"["007",1.10]"#);
+    let header = r#"["sku","n"]"#;
+    let row = r#"["007",1.10]"#;
     for (text, settings) in [
         (format!("[{header},{row}]"), json!({})),
         (format!("{header}\n{row}"), json!({})),

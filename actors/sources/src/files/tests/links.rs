@@ -31,7 +31,8 @@ async fn reader(config: &Value, reach: SourceReach) -> Box<dyn ShardReader> {
 #[tokio::test]
 async fn symlinks_are_followed_only_within_allowed_directories() {
     let dir = tempfile::tempdir().unwrap();
-    let (reach, at) = (bounds(dir.path()), |name: &str| dir.path().join(name));
+    let reach = bounds(dir.path());
+    let at = |name: &str| dir.path().join(name);
     let refused = ["in/key.ndjson", "in/other.ndjson", "in/sub/later.ndjson"];
     symlink(at("node/cluster.key"), at(refused[0])).unwrap();
     symlink("../own/other/lake.ndjson", at(refused[1])).unwrap();
@@ -62,7 +63,8 @@ async fn symlinks_are_followed_only_within_allowed_directories() {
 #[tokio::test]
 async fn symlink_created_after_listing_is_not_followed() {
     let dir = tempfile::tempdir().unwrap();
-    let (reach, at) = (bounds(dir.path()), |name: &str| dir.path().join(name));
+    let reach = bounds(dir.path());
+    let at = |name: &str| dir.path().join(name);
     let lines = |n: usize| format!("{{\"n\":{n}}}\n").repeat(1000);
     fs::write(at("in/a.ndjson"), lines(1)).unwrap();
     fs::write(at("in/b.ndjson"), lines(2)).unwrap();
@@ -85,7 +87,8 @@ async fn symlink_created_after_listing_is_not_followed() {
 #[tokio::test]
 async fn a_directory_that_becomes_a_link_is_not_listed() {
     let dir = tempfile::tempdir().unwrap();
-    let (reach, at) = (bounds(dir.path()), |name: &str| dir.path().join(name));
+    let reach = bounds(dir.path());
+    let at = |name: &str| dir.path().join(name);
     let connector = FilesKind
         .build(&config(&at("in/sub"), json!({"stream_by": "directory"})), within(reach))
         .unwrap();
@@ -103,7 +106,8 @@ async fn a_directory_that_becomes_a_link_is_not_listed() {
 #[tokio::test]
 async fn url_can_be_a_symlink_to_a_file() {
     let dir = tempfile::tempdir().unwrap();
-    let (reach, at) = (bounds(dir.path()), |name: &str| dir.path().join(name));
+    let reach = bounds(dir.path());
+    let at = |name: &str| dir.path().join(name);
     symlink(at("own/acme/mine.ndjson"), at("in/now.ndjson")).unwrap();
     let got =
         drain(&mut reader(&config(&at("in/now.ndjson"), json!({})), reach).await, 1 << 20).await;

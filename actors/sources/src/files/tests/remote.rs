@@ -83,7 +83,9 @@ async fn store_failures_cause_no_loss_or_duplicates() {
     }
     let fault = FaultStore::new(inner, 11, 0.2);
     let store = Store::over(fault.clone(), "fault");
-    let (mut r, mut got, mut errors) = (reader(&store, None), Output::default(), 0);
+    let mut r = reader(&store, None);
+    let mut got = Output::default();
+    let mut errors = 0;
     for turn in 0.. {
         fault.set_unavailable((6..12).contains(&turn));
         match fetch(&mut r, 20_000).await {

@@ -46,7 +46,8 @@ impl Bucket {
         &self,
         objects: BoxStream<'static, Result<ObjectMeta>>,
     ) -> BoxStream<'static, Result<ObjectMeta>> {
-        let (begun, listed) = (Arc::clone(&self.begun), Arc::clone(&self.listed));
+        let begun = Arc::clone(&self.begun);
+        let listed = Arc::clone(&self.listed);
         let dated = move |m: ObjectMeta| {
             listed.fetch_add(1, Ordering::Relaxed);
             let last_modified = begun.lock()[m.location.as_ref()];
@@ -211,10 +212,12 @@ fn one_kilobyte_detects_late_objects_among_100_000() {
     // Timestamps are evenly spaced and unrelated to names. Half are more than a week old.
     let object = |i: i64| file(&format!("dir/{:06}.ndjson", i * 7919 % 100_000), i * HOUR_US / 300);
     let files: Vec<FileInfo> = (0..100_000).map(object).collect();
-    let (mut p, mut old) = (Position::default(), Position::default());
+    let mut p = Position::default();
+    let mut old = Position::default();
     assert_eq!(pass(&mut p, &files, true).len(), files.len());
     assert_eq!(pass(&mut old, &files, false).len(), files.len());
-    let (with, without) = (p.encode().unwrap().0.len(), old.encode().unwrap().0.len());
+    let with = p.encode().unwrap().0.len();
+    let without = old.encode().unwrap().0.len();
     assert!(with <= without + 1024, "{with} {without}");
 
     // Older releases ignore the extra entry, and upgrading from them reads nothing twice.
@@ -270,7 +273,8 @@ fn sketch_overflow_rereads_only_multipart_objects() {
 fn a_million_objects_are_listed_in_bounded_memory() {
     let object = |i: i64| file(&format!("{:07}", i * 7_919 % 1_000_000), i);
     let mut p = Position::default();
-    let (mut read, mut parts) = (0, 0);
+    let mut read = 0;
+    let mut parts = 0;
     // A known file that has grown sorts last. It must not cause earlier files to be skipped.
     let old = file("z", -1);
     p.entries.insert(old.name.clone(), entry(&old));
@@ -319,7 +323,8 @@ proptest! {
     fn sketch_decodes_differences_or_reports_overflow(
         both in prop::collection::hash_set(any::<u64>(), 0..3_000), one in 0..40u64, other in 0..40u64,
     ) {
-        let (mut a, mut b) = (Sketch::new(40), Sketch::new(40));
+        let mut a = Sketch::new(40);
+        let mut b = Sketch::new(40);
         let key = |n: u64| Key::of(&n.to_le_bytes());
         for n in both {
             a.add(key(n));

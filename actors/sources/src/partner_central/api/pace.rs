@@ -162,7 +162,8 @@ mod tests {
         let mut block = Block::new(4, start, STEP);
         assert_eq!(block.next(start), Some(start));
         let late = start + STEP * 5;
-        let (second, third) = (block.next(late).unwrap(), block.next(late).unwrap());
+        let second = block.next(late).unwrap();
+        let third = block.next(late).unwrap();
         assert_eq!((second, third), (late, late + STEP), "calls stay evenly spaced");
     }
 

@@ -53,7 +53,8 @@ impl Pause {
 
     /// Cancels the pause.
     pub fn end(&mut self) {
-        (self.wait, self.until) = (None, None);
+        self.wait = None;
+        self.until = None;
     }
 
     /// Returns the remaining pause, or `None` if the next pass can start.
@@ -121,8 +122,10 @@ mod tests {
         /// Simulates a day of a streaming run, which polls its reader at least once a minute.
         #[test]
         fn the_passes_of_a_day_stay_within_their_share(lists in 1u64..5_000, poll in 1u64..600, per_day in 1_000u32..1_000_000) {
-            let (start, mut now) = (Instant::now(), Duration::ZERO);
-            let (mut rest, mut calls) = (Pause::default(), 0);
+            let start = Instant::now();
+            let mut now = Duration::ZERO;
+            let mut rest = Pause::default();
+            let mut calls = 0;
             while now < DAY {
                 match rest.left(start + now) {
                     Some(left) => now += left.min(Duration::from_secs(60)).max(Duration::from_millis(1)),

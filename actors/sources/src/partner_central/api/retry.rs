@@ -53,7 +53,8 @@ const REFUSALS: usize = 3;
 pub(crate) fn refuses_all<'a>(
     responses: impl Iterator<Item = &'a Result<Response, RequestError>>,
 ) -> Option<RequestError> {
-    let (mut refusals, mut first) = (0, None);
+    let mut refusals = 0;
+    let mut first = None;
     for response in responses {
         let Err(RequestError::Refused(why)) = response else { return None };
         refusals += 1;
@@ -106,7 +107,9 @@ impl ApiClient {
         class: QuotaClass,
         coming: usize,
     ) -> Result<Response, RequestError> {
-        let (mut failures, mut errors, mut sessions) = (0, 0, 0);
+        let mut failures = 0;
+        let mut errors = 0;
+        let mut sessions = 0;
         let succeeded = self.succeeded.load(Ordering::Relaxed);
         loop {
             // Verify the account before charging its quota.

@@ -39,7 +39,8 @@ pub fn compare(
         .filter(|(id, _)| !listed.contains_key(*id))
         .map(|(id, v)| (id.to_string(), *v))
         .collect();
-    let (absent, all) = (found.absent.len() as u64, known.len() as u64);
+    let absent = found.absent.len() as u64;
+    let all = known.len() as u64;
     if absent * 100 > all * u64::from(max_percent) {
         found.refused = Some(format!(
             "{absent} of {all} known keys are missing from the source, which exceeds the \

@@ -152,7 +152,8 @@ impl ChangesReader {
         let wanted: Vec<PendingFetch> = queue.drain(..n.min(queue.len())).collect();
         let total = wanted.len();
         let class = if is_background { QuotaClass::Sweep } else { class(self.scope) };
-        let (caller, stream) = (Arc::clone(&self.source.caller), self.stream);
+        let caller = Arc::clone(&self.source.caller);
+        let stream = self.stream;
         let calls = wanted.into_iter().enumerate().map(|(i, wanted)| {
             let caller = Arc::clone(&caller);
             async move {

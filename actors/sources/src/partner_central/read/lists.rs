@@ -160,7 +160,8 @@ impl ListReader {
         self.at = At::Page { part: 0, token: None };
         self.listed.clear();
         self.unreadable = 0;
-        (self.newest, self.unanswered) = (None, None);
+        self.newest = None;
+        self.unanswered = None;
     }
 
     /// Reads one batch of queued entries.
@@ -176,8 +177,9 @@ impl ListReader {
             return Ok(Some(records.finish(&self.position).map_err(RequestError::Failed)?));
         }
         let total = items.len();
-        let (caller, class, stream) =
-            (Arc::clone(&self.source.caller), class(self.scope), self.stream);
+        let caller = Arc::clone(&self.source.caller);
+        let class = class(self.scope);
+        let stream = self.stream;
         let calls = items.into_iter().enumerate().filter_map(|(i, item)| {
             let caller = Arc::clone(&caller);
             let call = get_call(stream, &item.id)?;

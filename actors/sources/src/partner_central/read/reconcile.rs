@@ -116,7 +116,8 @@ impl Sweep {
         basis: Basis<'_>,
     ) -> Result<Found, RequestError> {
         let known = source.known(stream).await.map_err(RequestError::Failed)?;
-        let (listed, closed) = (std::mem::take(&mut self.listed), std::mem::take(&mut self.closed));
+        let listed = std::mem::take(&mut self.listed);
+        let closed = std::mem::take(&mut self.closed);
         // AWS summaries have no modification time, so a listing cannot detect missed ones.
         let mut found = compare(
             &listed,

@@ -26,7 +26,8 @@ impl TableReader {
         // A stream that cannot read its table must not get a position, which would hold the slot.
         self.table.probe(&self.session.client).await?;
         let now = server::now(&self.session.client).await?;
-        let (version, is_keyless) = (self.position.place.version, self.table.is_keyless());
+        let version = self.position.place.version;
+        let is_keyless = self.table.is_keyless();
         if is_keyless && now.is_standby {
             return Err(SourceError::fatal(format!(
                 "table {} has no key, so it cannot be copied from a standby; add a primary key, \
@@ -78,14 +79,16 @@ impl TableReader {
     }
 
     fn begin_copy(&mut self, is_one_row: bool) {
-        (self.position.shape, self.position.copy) = (self.table.shape(), Some(Vec::new()));
+        self.position.shape = self.table.shape();
+        self.position.copy = Some(Vec::new());
         self.position.columns = Some(CheckedColumns::of(&self.table));
         self.position.copies_one_row = is_one_row;
     }
 
     fn accept_definition(&mut self) {
         self.position.definition = Some(Definition::of(&self.table));
-        (self.position.horizon, self.position.truncated_by) = (Some(self.survey.horizon), None);
+        self.position.horizon = Some(self.survey.horizon);
+        self.position.truncated_by = None;
         self.position.written.retain(|id| !self.table.has_partition(*id));
     }
 
@@ -222,8 +225,8 @@ impl TableReader {
         };
         self.step = Step::Copy(pager);
         let Some(page) = page? else { return self.end_pages().await };
-        let (columns, WalPosition { lsn, version, .. }) =
-            (&self.table.columns, self.position.place);
+        let columns = &self.table.columns;
+        let WalPosition { lsn, version, .. } = self.position.place;
         let places = self.table.key_positions();
         let mut records = Records::new(&self.stream, self.record_bytes).with_columns(columns);
         let mut key = vec![String::new(); places.len()];
@@ -260,9 +263,11 @@ impl TableReader {
     }
 
     pub(super) fn end_copy(&mut self) -> Result<Fetch, SourceError> {
-        (self.position.copy, self.position.partitions_above) = (None, None);
+        self.position.copy = None;
+        self.position.partitions_above = None;
         self.position.address = None;
-        (self.position.copies_one_row, self.stale_at) = (false, Instant::now());
+        self.position.copies_one_row = false;
+        self.stale_at = Instant::now();
         if self.exporting.take().is_some() {
             self.step = Step::EndExport(self.report_position()?);
             return Ok(Fetch::Again);

@@ -45,7 +45,8 @@ impl TableReader {
         }
         let copied = self.position.columns.map(|columns| columns.count);
         let decoder = Decoder::new(Arc::clone(&self.table), copied);
-        let (messages, fetched) = (VecDeque::new(), Fetched::default());
+        let messages = VecDeque::new();
+        let fetched = Fetched::default();
         let cursor = Cursor { windows, decoder, messages, next_chunk: 0, passed: 0, fetched };
         self.step = Step::Changes(Box::new(cursor));
         Ok(Fetch::Again)
@@ -69,10 +70,12 @@ impl TableReader {
                 self.position.place.reach(window.lsns.end);
                 cursor.windows.pop_front();
                 cursor.passed += window.messages;
-                (cursor.next_chunk, is_partial) = (0, window.is_partial);
+                cursor.next_chunk = 0;
+                is_partial = window.is_partial;
             } else if self.table.is_keyless() {
                 self.wanted_keys = Some(self.removed(&cursor)?).filter(|rows| !rows.is_empty());
-                (self.stored_keys, self.step) = (HashMap::new(), Step::Changes(cursor));
+                self.stored_keys = HashMap::new();
+                self.step = Step::Changes(cursor);
                 return Ok(Fetch::Again);
             }
         }
@@ -102,7 +105,8 @@ impl TableReader {
                 }
                 Some(Change::Unreadable(why)) => {
                     // The new copy supersedes the records of this batch.
-                    (self.position.identity, self.stale_at) = (0, Instant::now());
+                    self.position.identity = 0;
+                    self.stale_at = Instant::now();
                     let notice = self.gap(why);
                     return self.progress([notice]);
                 }
@@ -175,8 +179,10 @@ impl TableReader {
         upserted: Option<Row>,
         records: &mut Records,
     ) {
-        let (place, columns) = (&mut self.position.place, decoder.columns());
-        let (version, lsn) = (place.next_version(decoder.committed_at), place.lsn);
+        let place = &mut self.position.place;
+        let columns = decoder.columns();
+        let version = place.next_version(decoder.committed_at);
+        let lsn = place.lsn;
         if let Some(key) = deleted {
             let column = |name: &String| columns.iter().find(|column| column.name == *name);
             let values = self.table.key.iter().filter_map(column).zip(&key);

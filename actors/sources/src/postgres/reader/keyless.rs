@@ -55,7 +55,8 @@ fn values<'a>(
 impl TableReader {
     /// Deletes all rows before a new copy, whose keys would not replace them.
     pub(super) fn clear(&mut self, notice: Option<SourceNotice>) -> Result<Fetch, SourceError> {
-        (self.position.identity, self.has_rows) = (0, false);
+        self.position.identity = 0;
+        self.has_rows = false;
         self.step = Step::EndExport(self.report_position()?);
         self.progress(notice)
     }
@@ -81,8 +82,8 @@ impl TableReader {
 
     /// Reads a batch. Until the last one the position has no identity, so a failure repeats the copy.
     pub(super) async fn scan(&mut self, mut scan: Box<Scan>) -> Result<Fetch, SourceError> {
-        let (columns, WalPosition { lsn, version, .. }) =
-            (&self.table.columns, self.position.place);
+        let columns = &self.table.columns;
+        let WalPosition { lsn, version, .. } = self.position.place;
         let mut records = Records::new(&self.stream, self.record_bytes).with_columns(columns);
         while records.bytes() < PAGE_BYTES {
             match scan.page.try_next().await.map_err(query_error)? {
@@ -117,7 +118,8 @@ impl TableReader {
 
     /// Counts the rows that the cursor's messages update or delete, by digest.
     pub(super) fn removed(&self, cursor: &Cursor) -> Result<HashMap<String, usize>, SourceError> {
-        let (mut decoder, mut place) = (cursor.decoder.fork(), self.position.place);
+        let mut decoder = cursor.decoder.fork();
+        let mut place = self.position.place;
         let mut counts = HashMap::new();
         for message in &cursor.messages {
             let change = decoder.take(message.clone(), &mut place)?;
@@ -137,7 +139,8 @@ impl TableReader {
         new: Option<Vec<ColumnData>>,
         records: &mut Records,
     ) {
-        let (columns, lsn) = (cursor.decoder.columns(), self.position.place.lsn);
+        let columns = cursor.decoder.columns();
+        let lsn = self.position.place.lsn;
         for (row, operation) in [(old, Delete), (new, Upsert)] {
             let Some(row) = row else { continue };
             let version = self.position.place.next_version(cursor.decoder.committed_at);

@@ -115,7 +115,8 @@ impl TableReader {
         key: &[String],
         columns: Vec<String>,
     ) -> Result<Fetched, SourceError> {
-        let (client, xid) = (&self.session.client, cursor.decoder.xid);
+        let client = &self.session.client;
+        let xid = cursor.decoder.xid;
         // A commit is in the WAL before queries see it, and nothing would correct an older value.
         let snapshot = match self.survey.now.snapshot.sees(xid) {
             true => self.survey.now.snapshot.clone(),
@@ -128,7 +129,8 @@ impl TableReader {
             ));
         }
         let mut keys = vec![key.to_vec()];
-        let (mut decoder, mut place) = (cursor.decoder.fork(), self.position.place);
+        let mut decoder = cursor.decoder.fork();
+        let mut place = self.position.place;
         for message in cursor.messages.iter().take(4 * cursor.fetched.ahead) {
             let Some(change) = decoder.take(message.clone(), &mut place)? else { continue };
             let (later_keys, later_columns) = lacking(&self.table, &decoder, change);

@@ -172,13 +172,15 @@ impl TableReader {
         let Some(batch) = records.finish(self.encoded_position()?)? else {
             return Ok(Fetch::Again);
         };
-        (self.reported, self.has_rows) = (self.position.place.lsn, true);
+        self.reported = self.position.place.lsn;
+        self.has_rows = true;
         Ok(Fetch::Batch(batch))
     }
 
     /// Reports changes to the table that the WAL lacks and that a copy is about to repair.
     fn gap(&self, why: &str) -> SourceNotice {
-        let (table, lsn) = (self.table.sql(), PgLsn::from(self.position.place.lsn));
+        let table = self.table.sql();
+        let lsn = PgLsn::from(self.position.place.lsn);
         let missing = format!("the WAL lacks changes to {table} near {lsn} because {why}");
         SourceNotice::gap(missing, Recovery::NewCopy)
     }
@@ -188,7 +190,8 @@ impl TableReader {
             return Err(wait("the last batch must commit before the replication slot advances"));
         }
         let survey = self.session.survey(self.stale_at).await?;
-        (self.table, self.survey) = (survey.publication.table(&self.stream)?, Arc::clone(&survey));
+        self.table = survey.publication.table(&self.stream)?;
+        self.survey = Arc::clone(&survey);
         if !self.table.is_offered {
             return Err(survey.publication.no_stream(&self.stream));
         }
@@ -243,8 +246,8 @@ impl TableReader {
     fn mark_verified(&mut self, at: i64) {
         let history = self.position.history.get_or_insert_default();
         history.slot.clone_from(&self.survey.slot.name);
-        (history.started, history.reached_by) =
-            (self.survey.now.started, at.max(history.reached_by));
+        history.started = self.survey.now.started;
+        history.reached_by = at.max(history.reached_by);
     }
 
     /// Returns a notice of omitted columns, unless they were already reported.
@@ -261,7 +264,9 @@ impl TableReader {
     async fn step(&mut self) -> Result<Fetch, SourceError> {
         let is_following =
             self.position.identity != 0 && self.position.copy.is_none() && !self.waits_for_lock;
-        let (committed, read, at) = (self.durable, self.position.place.lsn, Instant::now());
+        let committed = self.durable;
+        let read = self.position.place.lsn;
+        let at = Instant::now();
         *self.follower.progress.lock() = is_following.then_some(Progress { committed, read, at });
         let is_streaming = self.has_rested && self.poll <= MAX_POLL;
         self.follower.is_streaming.store(is_streaming, Ordering::Relaxed);
@@ -295,7 +300,8 @@ impl TableReader {
                 Ok(Fetch::Idle(Duration::ZERO))
             }
             Step::Rest => {
-                (self.stale_at, self.has_rested) = (Instant::now(), true);
+                self.stale_at = Instant::now();
+                self.has_rested = true;
                 Ok(Fetch::Idle(self.poll))
             }
         }

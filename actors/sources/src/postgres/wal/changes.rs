@@ -34,7 +34,8 @@ impl WalPosition {
     /// Marks everything before `lsn` as read.
     pub fn reach(&mut self, lsn: u64) {
         if lsn > self.lsn {
-            (self.lsn, self.taken) = (lsn, 0);
+            self.lsn = lsn;
+            self.taken = 0;
         }
     }
 
@@ -256,7 +257,9 @@ impl Decoder {
         let (relation, old, new) = match message {
             Message::Begin { final_lsn, timestamp, xid } => {
                 self.xid = xid;
-                (self.commit_lsn, self.committed_at, self.seen) = (final_lsn, timestamp + EPOCH, 0);
+                self.commit_lsn = final_lsn;
+                self.committed_at = timestamp + EPOCH;
+                self.seen = 0;
                 place.reach(final_lsn);
                 return Ok(None);
             }
@@ -311,7 +314,8 @@ impl Decoder {
             return Ok(None);
         }
         self.relation = relation;
-        (place.taken, place.last_commit) = (self.seen, Some((self.commit_lsn, self.committed_at)));
+        place.taken = self.seen;
+        place.last_commit = Some((self.commit_lsn, self.committed_at));
         if lacks_old_row && self.table.is_keyless() {
             return Ok(Some(Change::Unreadable(
                 "it has no key, and a change lacks the old row; it needs REPLICA IDENTITY FULL",
@@ -330,7 +334,8 @@ mod tests {
     use super::*;
 
     fn transaction(commit: u64, ids: &[u8]) -> Vec<Vec<u8>> {
-        let (lsn, table) = (commit.to_be_bytes(), 7u32.to_be_bytes());
+        let lsn = commit.to_be_bytes();
+        let table = 7u32.to_be_bytes();
         let insert = |id: &u8| [&b"I"[..], &table, b"N\0\x01t\0\0\0\x01", &[*id]].concat();
         let mut all = vec![
             [&b"B"[..], &lsn, &[0; 12]].concat(),
@@ -344,7 +349,8 @@ mod tests {
     /// Returns the key of each change after `place`, with the position that follows it.
     fn read(mut place: WalPosition) -> Vec<(String, WalPosition)> {
         let table = Table { id: 7, key: vec!["id".to_owned()], ..Table::default() };
-        let (mut decoder, mut found) = (Decoder::new(Arc::new(table), None), Vec::new());
+        let mut decoder = Decoder::new(Arc::new(table), None);
+        let mut found = Vec::new();
         // The second transaction commits exactly at the end LSN of the first.
         for message in [transaction(100, b"abc"), transaction(108, b"de")].concat() {
             let change = decoder.take(message.into(), &mut place).unwrap();

@@ -65,7 +65,8 @@ impl Feed {
         connection.start(&settings, &command).await.map_err(stream_error)?;
         // Only this connection can advance the slot from now on.
         let Slot { name: slot, start } = slot.reload(client).await?;
-        let (lsn, relations) = (from.max(start), BTreeMap::new());
+        let lsn = from.max(start);
+        let relations = BTreeMap::new();
         let ahead = Lookahead::new(announced);
         Ok(Self { connection, slot, lsn, confirmed: start, ahead, relations })
     }
@@ -87,12 +88,14 @@ impl Feed {
         survey: &Survey,
         client: &Client,
     ) -> Result<Window, SourceError> {
-        let (end, started) = (survey.now.lsn, Instant::now());
+        let end = survey.now.lsn;
+        let started = Instant::now();
         let mut splitter = Splitter::new(survey.publication.offered(), self.lsn);
         for (relation, message) in &self.relations {
             splitter.route(*relation, message);
         }
-        let (mut is_in_transaction, mut silence) = (false, SILENCE);
+        let mut is_in_transaction = false;
+        let mut silence = SILENCE;
         while is_in_transaction
             || self.lsn < end
                 && splitter.window.messages < WINDOW_MESSAGES
@@ -143,7 +146,8 @@ impl Feed {
             }
         }
         let mut window = splitter.finish();
-        (window.lsns.end, window.is_partial) = (self.lsn, self.lsn < end);
+        window.lsns.end = self.lsn;
+        window.is_partial = self.lsn < end;
         window.reached_by = survey.now.at;
         Ok(window)
     }

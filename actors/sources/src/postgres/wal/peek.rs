@@ -25,7 +25,8 @@ pub async fn window(
     let mut start = slot.start;
     if from.saturating_sub(start) > MAX_REDECODED_BYTES {
         let copy = slot.copy_at(client, temporary, from).await?;
-        (slot, start) = (copy.unwrap_or(slot), from);
+        slot = copy.unwrap_or(slot);
+        start = from;
     } else {
         drop_slots(client, temporary, "").await?;
     }

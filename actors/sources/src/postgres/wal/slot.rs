@@ -130,13 +130,15 @@ impl<'a> Slots<'a> {
     /// slot can start before positions that belong to the lost one.
     pub async fn create(&self, seconds: u32) -> Result<Slot, SourceError> {
         self.check().await?;
-        let (prefix, now) = (&self.prefix, now(self.client).await?);
+        let prefix = &self.prefix;
+        let now = now(self.client).await?;
         let sql = "SELECT current_setting('server_version_num')::int >= 170000";
         let has_failover: bool =
             self.client.query_one_scalar(sql, &[]).await.map_err(query_error)?;
         let failover = if has_failover && !now.is_standby { ", failover => true" } else { "" };
         // A standby waits for the primary to log its running transactions, which takes no lock.
-        let (suffix, timeout) = (now.started, if now.is_standby { "statement" } else { "lock" });
+        let suffix = now.started;
+        let timeout = if now.is_standby { "statement" } else { "lock" };
         let lock = xxh3_64(prefix.as_bytes()) >> 1;
         let own = format!("pg_replication_slots WHERE starts_with(slot_name::text, '{prefix}')");
         let sql = format!(
@@ -212,7 +214,8 @@ impl Slot {
         upto: u64,
         limit: i32,
     ) -> Result<RowStream, SourceError> {
-        let (upto, publication) = (PgLsn::from(upto), quote::identifier(publication));
+        let upto = PgLsn::from(upto);
+        let publication = quote::identifier(publication);
         let values: [&(dyn ToSql + Sync); 4] = [&self.name, &upto, &limit, &publication];
         client
             .query_raw(&format!("SELECT data FROM {}", peeked()), values)
@@ -247,7 +250,8 @@ impl Slot {
             time(reached_by),
             peeked()
         );
-        let (upto, publication) = (PgLsn::from(end), quote::identifier(publication));
+        let upto = PgLsn::from(end);
+        let publication = quote::identifier(publication);
         let values: [&(dyn ToSql + Sync); 4] = [&self.name, &upto, &None::<i32>, &publication];
         client.query_one_scalar(&sql, &values).await.map_err(decoding_error)
     }

@@ -23,7 +23,8 @@ pub type Log = Arc<Mutex<VecDeque<String>>>;
 async fn next_line(from: &mut (impl AsyncBufRead + Unpin)) -> Option<Vec<u8>> {
     let mut head = Vec::new();
     from.take(HEAD).read_until(b'\n', &mut head).await.ok().filter(|read| *read > 0)?;
-    let (mut rest, mut is_whole) = (Vec::new(), head.ends_with(b"\n"));
+    let mut rest = Vec::new();
+    let mut is_whole = head.ends_with(b"\n");
     while !is_whole {
         rest.clear();
         let read = from.take(HEAD).read_until(b'\n', &mut rest).await.ok()?;
@@ -63,7 +64,8 @@ mod tests {
     #[tokio::test]
     async fn long_lines_are_truncated() {
         let text = format!("{}\nnext\nlast", "#".repeat(1 << 20));
-        let (mut from, mut lengths) = (text.as_bytes(), Vec::new());
+        let mut from = text.as_bytes();
+        let mut lengths = Vec::new();
         while let Some(line) = next_line(&mut from).await {
             lengths.push(line.len() as u64);
         }

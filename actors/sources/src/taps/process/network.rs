@@ -27,7 +27,8 @@ static BUNDLE: LazyLock<String> = LazyLock::new(|| {
 
 /// Returns the variables, and writes the CA bundle that they name to `folder`.
 pub fn variables(folder: &Folder) -> Result<Vec<(String, OsString)>, SourceError> {
-    let (outbound, mut all) = (Outbound::current(), Vec::new());
+    let outbound = Outbound::current();
+    let mut all = Vec::new();
     let proxies = [
         ("HTTP_PROXY", outbound.http_proxy.as_ref().map(ToString::to_string)),
         ("HTTPS_PROXY", outbound.https_proxy.as_ref().map(ToString::to_string)),

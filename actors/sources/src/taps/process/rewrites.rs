@@ -123,7 +123,8 @@ impl Rewrites {
 
     /// Notes changes to the file. A partly written file is not valid JSON and is read again later.
     pub fn check_file(&self) {
-        let (mut seen, mut text) = (self.seen.lock(), Vec::new());
+        let mut seen = self.seen.lock();
+        let mut text = Vec::new();
         let read = File::open(&self.file)
             .and_then(|file| file.take(MAX_CONFIG_BYTES as u64).read_to_end(&mut text));
         if read.is_ok() && text != seen.file {
@@ -166,7 +167,8 @@ impl Rewrites {
         mut lease: Option<Lease>,
         ended: CancellationToken,
     ) -> Result<(), SourceError> {
-        let (started, mut has_rotated) = (Instant::now(), false);
+        let started = Instant::now();
+        let mut has_rotated = false;
         loop {
             let has_ended = timeout(CHECK_EVERY, ended.cancelled()).await.is_ok();
             self.check_file();

@@ -29,9 +29,11 @@ struct Pass {
 
 /// Starts each batch from the snapshot of `lag` batches earlier, if there is one.
 fn examine(batches: &[RawBatch], lag: usize) -> Pass {
-    let (mut inference, mut check) = (Inference::default(), KeyCheck::new(&[0], 1));
+    let mut inference = Inference::default();
+    let mut check = KeyCheck::new(&[0], 1);
     let mut state = Examination { inference: &mut inference, check: &mut check };
-    let (mut snapshots, mut added) = (Vec::<Option<Snapshot>>::new(), 0);
+    let mut snapshots = Vec::<Option<Snapshot>>::new();
+    let mut added = 0;
     for (at, batch) in batches.iter().enumerate() {
         let from = at.checked_sub(lag).and_then(|earlier| snapshots[earlier].as_ref()).map(sent);
         let findings = from.as_ref().and_then(|from| from.examine(batch)).map(|own| sent(&own));
@@ -48,7 +50,8 @@ fn examine(batches: &[RawBatch], lag: usize) -> Pass {
 /// Returns the number of batches that were added without a second examination.
 fn compare(lines: &[String], rows: usize, lag: usize) -> usize {
     let batches = Vec::from_iter(lines.chunks(rows).map(batch));
-    let (serial, divided) = (examine(&batches, usize::MAX), examine(&batches, lag));
+    let serial = examine(&batches, usize::MAX);
+    let divided = examine(&batches, lag);
     assert_eq!(divided.columns, serial.columns);
     assert_eq!(divided.evidence, serial.evidence);
     divided.added

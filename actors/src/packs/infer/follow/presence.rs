@@ -107,7 +107,9 @@ impl Presence {
 
 impl Subject<'_> {
     pub(super) fn report_ended(&mut self) {
-        let (entity, evidence, before) = (self.entity, self.evidence, self.before);
+        let entity = self.entity;
+        let evidence = self.evidence;
+        let before = self.before;
         for def in entity.fields() {
             let Some(field) = field_name(def) else { continue };
             if evidence.presence.ended.contains(&field)

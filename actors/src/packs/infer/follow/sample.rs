@@ -39,7 +39,9 @@ pub(super) fn rows(entities: &[&Entity], decoded: &RecordBatch, is_csv: bool) ->
 }
 
 fn distinct_patterns(values: &StringArray, kind: FieldType, is_csv: bool) -> Vec<u32> {
-    let (mut rows, mut seen, mut recent) = (Vec::new(), HashSet::new(), [0; 256]);
+    let mut rows = Vec::new();
+    let mut seen = HashSet::new();
+    let mut recent = [0; 256];
     for (row, text) in values.iter().enumerate() {
         let Some(text) = text else { continue };
         let loses_digits = match kind {

@@ -296,7 +296,8 @@ impl KeyCheck {
     /// Ends the current file.
     pub fn end_file(&mut self) {
         self.end_record();
-        (self.key.file, self.in_file) = (self.key.file + 1, 0);
+        self.key.file = self.key.file + 1;
+        self.in_file = 0;
     }
 
     fn write_run(&mut self) -> io::Result<()> {

@@ -119,7 +119,8 @@ impl Load<'_> {
             // Several parts can fall back to one column.
             let is_first = |at: &usize| key[..*at].iter().all(|f| f.name != key[*at].name);
             let columns = (0..key.len()).filter(is_first).map(|at| key[at]);
-            let (count, key) = (evidence.repeated, list(columns));
+            let count = evidence.repeated;
+            let key = list(columns);
             format!("{count} records repeat the key {key} within a file")
         });
         let is_unique = !matches!(self.choice, Choice::Key(_))

@@ -104,7 +104,8 @@ proptest! {
         has_key: bool,
         steps in prop::collection::vec((0..9_usize, 1..5_usize, 0..6_usize, any::<[bool; 2]>()), 1..5),
     ) {
-        let (header, row) = ("id;net_sum;due", "1;100;2026-01-31");
+        let header = "id;net_sum;due";
+        let row = "1;100;2026-01-31";
         let keyless = infer(&[csv(header, &[row, row].join("|"))], NO_HINTS);
         let mut plain = match has_key {
             true => open(&followed(header, row)),

@@ -29,7 +29,9 @@ impl Table {
             field.format = declared.format.map(str::to_owned);
             field.remark = None;
         }
-        (self.key, self.version, self.is_typed) = (Vec::new(), None, true);
+        self.key = Vec::new();
+        self.version = None;
+        self.is_typed = true;
         self.ambiguities.clear();
         self
     }

@@ -304,7 +304,8 @@ mod tests {
                 prop::collection::vec(r"[19]999-12-31[T ]23:59:(59|61)(Z|\+00|\+00:00|\+0)?", 1..9),
             ],
         ) {
-            let (mut fast, mut plain) = (Column::new("v"), Column::new("v"));
+            let mut fast = Column::new("v");
+            let mut plain = Column::new("v");
             for (cell, origin) in cells.iter().zip(origins.into_iter().cycle()) {
                 // JSON has no number with a leading zero.
                 let digits = cell.trim_start_matches('-').as_bytes();

@@ -233,7 +233,9 @@ impl Columns {
             points: hints.points.or(unanimous(numeric.filter_map(|c| c.numbers.separator()))),
             days: hints.days.or(unanimous(untyped().filter_map(|c| c.times.order()))),
         };
-        let (mut fields, mut ambiguities, mut taken) = (Vec::new(), Vec::new(), HashSet::new());
+        let mut fields = Vec::new();
+        let mut ambiguities = Vec::new();
+        let mut taken = HashSet::new();
         for column in columns {
             let name = distinct(column_name(&column.name), &mut taken);
             let Guess { kind, format, reason, ambiguity } =

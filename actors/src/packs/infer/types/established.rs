@@ -81,7 +81,8 @@ impl Table {
                 && field.column.times.is_mixed();
             let is_fraction = has_commas && field.column.lone_comma().is_some();
             if is_fraction {
-                (Arc::make_mut(&mut field.column).shows_comma, field.remark) = (true, None);
+                Arc::make_mut(&mut field.column).shows_comma = true;
+                field.remark = None;
             } else if is_mixed {
                 let times = &mut Arc::make_mut(&mut field.column).times;
                 times.patterns.clone_from(&times.beside_iso);
@@ -95,7 +96,8 @@ impl Table {
             field.hints.days = field.hints.days.or(days);
             field.hints.points = field.hints.points.or(points);
             let found = guess(&field.column, field.hints);
-            (field.kind, field.format) = (found.kind, found.format.map(str::to_owned));
+            field.kind = found.kind;
+            field.format = found.format.map(str::to_owned);
             if let Some(at) = open.filter(|_| found.ambiguity.is_none()) {
                 self.ambiguities.remove(at);
             }

@@ -114,7 +114,8 @@ fn without_format(column: &Column) -> Guess {
         is_date(text) || text.split_once(' ').is_some_and(|(day, at)| is_clock(at) && is_date(day))
     };
     let is_number = |text: &str| {
-        let (mut numbers, unsigned) = (Numbers::default(), text.trim_start_matches(['+', ' ']));
+        let mut numbers = Numbers::default();
+        let unsigned = text.trim_start_matches(['+', ' ']);
         numbers.take_text(unsigned);
         !numbers.readings.is_empty() && (unsigned == text || numbers.unit().is_some())
     };

@@ -185,7 +185,8 @@ impl Numbers {
 
     /// Examines a JSON number, to which formats do not apply.
     pub fn take_number(&mut self, number: &str) {
-        (self.has_quantity, self.has_bare) = (true, true);
+        self.has_quantity = true;
+        self.has_bare = true;
         self.readings.retain_mut(|reading| reading.measure(number));
     }
 

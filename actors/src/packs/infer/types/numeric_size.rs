@@ -143,7 +143,8 @@ impl Size {
     where
         T: ArrowPrimitiveType<Native: Display + Into<f64>>,
     {
-        let (mut size, mut text) = (Self::default(), String::new());
+        let mut size = Self::default();
+        let mut text = String::new();
         for number in column.as_primitive::<T>().iter().flatten() {
             let sent: f64 = number.into();
             // An exact column rejects the other values.

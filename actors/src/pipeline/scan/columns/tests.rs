@@ -53,8 +53,8 @@ fn shown(array: &dyn Array, out: &mut Vec<String>, at: usize) {
                 return;
             }
             out.push("[".into());
-            let (from, to) =
-                (list.value_offsets()[at] as usize, list.value_offsets()[at + 1] as usize);
+            let from = list.value_offsets()[at] as usize;
+            let to = list.value_offsets()[at + 1] as usize;
             (from..to).for_each(|i| shown(list.values(), out, i));
             out.push("]".into());
         }
@@ -67,7 +67,8 @@ fn shown(array: &dyn Array, out: &mut Vec<String>, at: usize) {
 
 fn same(records: &[String]) -> Result<(), TestCaseError> {
     let schema = schema();
-    let (ours, theirs) = (gathered(&schema, records), expected(&schema, records));
+    let ours = gathered(&schema, records);
+    let theirs = expected(&schema, records);
     prop_assert_eq!(ours.num_rows(), records.len());
     for (row, record) in records.iter().enumerate() {
         let [a, b] = [&ours, &theirs].map(|batch| {

@@ -97,7 +97,8 @@ impl Children {
     /// Finishes and stages the rebuilds. Returns their locks, which must be held until the swap.
     #[boxed]
     pub async fn stage(&mut self) -> Result<(Vec<OwnedMutexGuard<()>>, Vec<Staged>), WorkError> {
-        let (mut locks, mut staged) = (Vec::new(), Vec::new());
+        let mut locks = Vec::new();
+        let mut staged = Vec::new();
         for job in std::mem::take(&mut self.jobs) {
             let (held, built) = match job {
                 Planned::Whole(job) => job.finish().await?,

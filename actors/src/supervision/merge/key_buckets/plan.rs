@@ -79,7 +79,9 @@ pub(super) fn plan(
     rows: u64,
     shard: ShardId,
 ) -> Result<Option<Plan>> {
-    let (me, options, budget) = (services.node, &services.options, &services.key_buckets);
+    let me = services.node;
+    let options = &services.options;
+    let budget = &services.key_buckets;
     let least = (options.key_bucket_rows / 8).clamp(1, MIN_FILE_ROWS);
     let mut limit = (rows / least).min(MAX_KEY_BUCKETS);
     if limit < 2 {

@@ -55,7 +55,8 @@ impl Sessions {
         else {
             return Ok(Self::One(Box::new(MergeSession::open(context, state).await?)));
         };
-        let (services, table) = (Arc::clone(services), table.clone());
+        let services = Arc::clone(services);
+        let table = table.clone();
         let shared = Shared { services, table, context, state, _reservation: reservation };
         let count = nodes.len();
         let by_commit = (division == Division::ByCommit).then(|| Assignments::new(&nodes));
@@ -206,7 +207,8 @@ struct Shared {
 impl Shared {
     /// Starts a key bucket's session on a node.
     async fn start(&self, node: NodeId, range: KeyRange) -> Result<KeyBucket, WorkError> {
-        let (services, tenant) = (&self.services, self.table.tenant_id);
+        let services = &self.services;
+        let tenant = self.table.tenant_id;
         let (queue, mut queued) = mpsc::channel(QUEUE);
         let session = if node == services.node {
             let inputs = stream::poll_fn(move |cx| queued.poll_recv(cx)).map(Ok).boxed();

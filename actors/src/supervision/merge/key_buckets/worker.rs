@@ -76,7 +76,8 @@ pub(super) async fn merge(
     range: KeyRange,
     inputs: BoxStream<'_, Result<Input, WorkError>>,
 ) -> Result<KeyBucketOutput, WorkError> {
-    let (tenant, table) = (context.tenant, context.table);
+    let tenant = context.tenant;
+    let table = context.table;
     let mut session = MergeSession::open(context, state).await?;
     let start = |input: Input| {
         let services = Arc::clone(&services);

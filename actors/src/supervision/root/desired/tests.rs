@@ -50,7 +50,8 @@ enum Step {
 }
 
 fn step() -> impl Strategy<Value = Step> {
-    let (which, node) = (any::<usize>, || NODES);
+    let which = any::<usize>;
+    let node = || NODES;
     let scope = prop_oneof![3 => Just(RunScope::Incremental), 1 => Just(RunScope::Full), 1 => Just(RunScope::Backfill)];
     let state = prop_oneof![
         2 => Just(NodeState::Active),
@@ -178,7 +179,8 @@ impl Lake {
             }
             Step::Lead => self.lead().await,
             Step::Assign { unit, to } => {
-                let (shards, to) = (self.shards(), NodeId(to));
+                let shards = self.shards();
+                let to = NodeId(to);
                 let command = match unit % (shards.len() + 2) {
                     n @ (0 | 1) => {
                         Command::Assign { shards: vec![], buckets: vec![(self.tables[n], 0, to)] }
@@ -260,7 +262,8 @@ impl Lake {
             .filter(|w| !(alone && w.at.is_none()))
             .map(|w| unit(w.unit, w.at))
             .collect();
-        let (mut shards, mut buckets) = (Vec::new(), Vec::new());
+        let mut shards = Vec::new();
+        let mut buckets = Vec::new();
         for (unit, to) in
             solve(&Problem { nodes: members.iter().map(node).collect(), units }, 9).moves
         {
@@ -318,7 +321,8 @@ impl Lake {
     }
 
     fn check(&self, placed: bool) -> Result<(), TestCaseError> {
-        let (due, wanted) = (self.due(), self.wanted());
+        let due = self.due();
+        let wanted = self.wanted();
         let members = self.world.catalog.view().members().unwrap();
         let works = |node: &NodeId| {
             members.is_empty()

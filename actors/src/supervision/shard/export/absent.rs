@@ -60,7 +60,8 @@ impl Listing {
         if let Some(e) = &self.failure {
             return Err(spill_error(e));
         }
-        let (mut scanned, mut has_more) = (0, true);
+        let mut scanned = 0;
+        let mut has_more = true;
         while has_more {
             let mut entries = Vec::new();
             while has_more && entries.len() < CHUNK {
@@ -91,10 +92,15 @@ pub(super) fn unmatched(
     hashes: Sorter,
     rejected: &mut Rejected,
 ) -> io::Result<(Sorted, usize, usize)> {
-    let (mut numbers, mut entries) = (hashes.empty(), hashes.sorted()?);
-    let (mut last_listed, mut last_live, mut missing, mut live) = (None, None, 0, 0);
+    let mut numbers = hashes.empty();
+    let mut entries = hashes.sorted()?;
+    let mut last_listed = None;
+    let mut last_live = None;
+    let mut missing = 0;
+    let mut live = 0;
     while let Some(entry) = entries.pop()? {
-        let (hash, number) = (Some(entry >> 64), entry as u64);
+        let hash = Some(entry >> 64);
+        let number = entry as u64;
         if !rejected.is_empty() {
             rejected.remove(&((entry >> 64) as u64));
         }

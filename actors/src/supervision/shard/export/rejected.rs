@@ -28,7 +28,8 @@ pub(super) async fn unmarked(
 ) -> Result<Vec<String>, WorkError> {
     let mut open = BTreeSet::new();
     for (_, address) in rejected.values() {
-        let (view, RecordAddress { shard, offset }) = (services.catalog.view(), *address);
+        let view = services.catalog.view();
+        let RecordAddress { shard, offset } = *address;
         if offset >= view.first_retained(shard)? && !view.withdrawn(shard)?.contains(offset) {
             open.insert(*address);
         }

@@ -30,14 +30,16 @@ proptest! {
     ) {
         let mut seen: HashSet<u16> = listed.iter().copied().collect();
         let absent: Vec<u16> = live.iter().copied().filter(|key| seen.insert(*key)).collect();
-        let (missing, distinct) = (absent.len(), live.iter().collect::<HashSet<_>>().len());
+        let missing = absent.len();
+        let distinct = live.iter().collect::<HashSet<_>>().len();
         prop_assert_eq!(compare(&listed, &live, capacity), (absent, missing, distinct));
     }
 }
 
 #[test]
 fn only_a_confirmed_listing_may_be_empty_or_much_smaller() {
-    let (plain, confirmed) = (Claim::default(), Claim { is_vouched: true, ..Claim::default() });
+    let plain = Claim::default();
+    let confirmed = Claim { is_vouched: true, ..Claim::default() };
     for (listed, missing, is_refused) in
         [(1, 20, false), (800, 200, false), (79, 21, true), (0, 1, true), (1, 1 << 30, true)]
     {

@@ -180,7 +180,8 @@ fn assemble(
     let urls = Vec::from_iter(feeds.iter().map(|feed| url_of(&feed.connector)));
     let mut empty = empty_exports(&log);
     // A load describes its files when it commits.
-    let (mut loads, mut loaded) = (HashMap::new(), HashMap::new());
+    let mut loads = HashMap::new();
+    let mut loaded = HashMap::new();
     let in_effect = log.iter().filter(|of| of.state == OperationState::Committed);
     let add_boundary = |all: RecordSet, of: &Operation| all.with(&of.boundary);
     let replaced = in_effect.clone().fold(RecordSet::default(), add_boundary);
@@ -193,7 +194,8 @@ fn assemble(
             loaded.insert((load.id, location), file);
         }
     }
-    let (withdrawn, mut files) = (view.withdrawn_from(table)?, Vec::<Delivered>::new());
+    let withdrawn = view.withdrawn_from(table)?;
+    let mut files = Vec::<Delivered>::new();
     let mut latest = HashMap::<(ShardId, String), usize>::new();
     let mut forgotten = RecordSet::default();
     for part in view.deliveries_to(table)? {

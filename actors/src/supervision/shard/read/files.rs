@@ -169,7 +169,8 @@ impl ReadLoop {
         &mut self,
         batch: &RawBatch,
     ) -> Result<PipelineOutput, WorkError> {
-        let (by, own) = (Arc::clone(&self.validator), batch.clone());
+        let by = Arc::clone(&self.validator);
+        let own = batch.clone();
         let output = tokio::task::spawn_blocking(move || {
             by.pipeline.normalise(&own, by.shard.id, 0, now_us())
         });

@@ -72,7 +72,8 @@ fn coverage(
         if own.operations[row] != RecordOperation::Upsert || locations.is_null(at) {
             continue;
         }
-        let (location, format) = (locations.value(at), records.format.value(at));
+        let location = locations.value(at);
+        let format = records.format.value(at);
         let paths = || location.rmatch_indices(['@', '/']).map(|(end, _)| &location[..end]);
         let name = paths().find(|name| arrived.contains(name)).or_else(|| paths().next());
         let file = files.entry(name.unwrap_or(location).to_owned()).or_default();
@@ -144,7 +145,8 @@ impl ReadLoop {
         offset: u64,
         questions: &mut Vec<Question>,
     ) -> Result<bool, WorkError> {
-        let (by, tenant) = (Arc::clone(&self.validator), self.shard.tenant_id);
+        let by = Arc::clone(&self.validator);
+        let tenant = self.shard.tenant_id;
         let catalog = &by.services.catalog;
         let connector = catalog.view().get::<Connectors>(&(tenant, self.shard.connector_id))?;
         if connector.is_none_or(|own| own.kind != "files") {

@@ -30,10 +30,8 @@ impl ReadLoop {
         match (table.records_path, shared.get().table) {
             (Some(recorded), _) => shared.update(|paths| paths.table = Some(recorded)),
             (None, Some(detected)) => {
-                let (key, step) = (
-                    (table.tenant_id, table.name.as_str(), self.run.id),
-                    OperationStep::SetRecordsPath(Some(detected)),
-                );
+                let key = (table.tenant_id, table.name.as_str(), self.run.id);
+                let step = OperationStep::SetRecordsPath(Some(detected));
                 Box::pin(self.services.propose_step("node", key, step)).await?;
             }
             (None, None) => {}

@@ -100,7 +100,8 @@ impl ReadLoop {
         export: Finished,
         offset: u64,
     ) -> Result<(), WorkError> {
-        let (by, staged) = (Arc::clone(&self.validator), self.staged.take());
+        let by = Arc::clone(&self.validator);
+        let staged = self.staged.take();
         let is_faulty_load = by.is_load && export.fault.is_some();
         if staged.is_none() && !export.has_changed && !is_faulty_load {
             return Box::pin(self.apply_empty_export(export)).await;
@@ -117,7 +118,8 @@ impl ReadLoop {
         if !self.await_commit(offset).await? {
             return Ok(());
         }
-        let (table, shard) = (self.sliced_table()?, shard_record(&by.services, self.shard.id)?);
+        let table = self.sliced_table()?;
+        let shard = shard_record(&by.services, self.shard.id)?;
         let last = by.services.catalog.view().deliveries(&shard, 1)?.pop();
         let own = last.filter(|own| own.is_staged && own.offsets.contains(staged.first_offset));
         let id =

@@ -46,9 +46,11 @@ impl ReadLoop {
         if !self.await_merge(offset).await? {
             return Ok(());
         }
-        let (shard, catalog) = (&self.shard, &self.services.catalog);
+        let shard = &self.shard;
+        let catalog = &self.services.catalog;
         let scope = catalog.view().key_scope(shard)?;
-        let (alike, only) = (None, Some(shard.id));
+        let alike = None;
+        let only = Some(shard.id);
         let rows = Rows { stream: &shard.stream, scope: &scope, alike, only, max_keys: usize::MAX };
         let connector = (shard.tenant_id, shard.connector_id);
         let mut live = LiveKeys::open(catalog, &self.services.store, connector, rows)?;

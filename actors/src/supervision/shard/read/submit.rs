@@ -32,9 +32,11 @@ impl ReadLoop {
         let records = batch.records();
         // Absence markers are not part of the export.
         let absent = batch.operation.as_ref().is_some_and(|o| o.contains(&RecordOperation::Absent));
-        let (is_listed, ingested_at) = (self.reader.follows_exports() && !absent, now_us());
+        let is_listed = self.reader.follows_exports() && !absent;
+        let ingested_at = now_us();
         self.export.follow(&batch.position);
-        let (columns, was_altered) = (self.reader.columns(), self.reader.was_altered());
+        let columns = self.reader.columns();
+        let was_altered = self.reader.was_altered();
         let part = Part {
             fetched: Fetched {
                 batch,

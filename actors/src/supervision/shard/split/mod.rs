@@ -87,7 +87,8 @@ impl Splitter {
 
     /// Counts a batch, and returns whether it belongs to a large input that more cores can take.
     pub fn wants(&mut self, part: &Part, is_bulk: bool) -> Result<bool, WorkError> {
-        let (batch, services) = (&part.fetched.batch, &self.by.services);
+        let batch = &part.fetched.batch;
+        let services = &self.by.services;
         self.unbroken.add(batch);
         if !is_bulk || batch.records() == 0 || !is_full(&self.unbroken, &services.options) {
             return Ok(false);
@@ -98,7 +99,8 @@ impl Splitter {
 
     /// Adds a batch to the open split. Returns the task of a new one.
     pub fn add(&mut self, mut part: Part) -> Option<SplitTask> {
-        let (options, mut task) = (&self.by.services.options, None);
+        let options = &self.by.services.options;
+        let mut task = None;
         loop {
             let (sender, size) = self.open.get_or_insert_with(|| {
                 // The size of a split limits the queue.
@@ -128,7 +130,8 @@ impl Splitter {
 
     /// Notes that the reader has caught up with its source.
     pub fn rest(&mut self) {
-        (self.unbroken, self.open) = (BufferStats::default(), None);
+        self.unbroken = BufferStats::default();
+        self.open = None;
     }
 }
 
@@ -176,14 +179,17 @@ async fn prepare(
     by: &Arc<Validator>,
     batches: Vec<Fetched>,
 ) -> Result<Option<(Vec<Outline>, Draft)>, WorkError> {
-    let (mut outlines, mut draft) = (Vec::new(), Draft::default());
+    let mut outlines = Vec::new();
+    let mut draft = Draft::default();
     for fetched in batches {
-        let (own, is_listed, ingested_at) =
-            (Arc::clone(by), fetched.is_listed, fetched.ingested_at);
+        let own = Arc::clone(by);
+        let is_listed = fetched.is_listed;
+        let ingested_at = fetched.ingested_at;
         let checked = blocking(move || {
             let mut checked = own.check_watched(fetched)?;
             let Some(fit) = checked.fit()? else { return Ok(None) };
-            let (output, bytes) = (&checked.output, checked.output.counts.bytes);
+            let output = &checked.output;
+            let bytes = checked.output.counts.bytes;
             let outline = Outline {
                 summary: Summary { fit, bytes, incomplete: missing_columns::files(output) },
                 listed: is_listed.then(|| listed_keys(output)).transpose()?,

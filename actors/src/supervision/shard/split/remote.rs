@@ -109,7 +109,8 @@ pub(super) async fn prepare(
     for fetched in batches {
         outlines.push(receive_outline(&mut call, fetched.is_listed).await?);
     }
-    let (by, slots) = (Arc::clone(by), Arc::clone(slots));
+    let by = Arc::clone(by);
+    let slots = Arc::clone(slots);
     let draft = RemoteDraft { node, call: Some(call), by, slots, batches: batches.to_vec() };
     Ok(Some(Some(Prepared { outlines, files: Files::Remote(Box::new(draft)) })))
 }
@@ -192,7 +193,8 @@ pub(crate) async fn serve(
     call.send(&Answer::Accepted).await?;
     let mut batches = Vec::new();
     for BatchHeader { columns, was_altered, is_listed, offset, ingested_at } in request.batches {
-        let (batch, questions) = (call.receive_records().await?, Vec::new());
+        let batch = call.receive_records().await?;
+        let questions = Vec::new();
         batches.push(Fetched {
             batch,
             columns,
@@ -216,7 +218,9 @@ pub(crate) async fn serve(
     read_shard(&services, shard.id, Some(label.epoch))?;
     let (written, tables) = draft.finish(&services, &shard, &label).await?;
     crash::point("split.written");
-    let (credit, mut holdings, mut rows) = (Arc::new(credit), Vec::new(), Vec::new());
+    let credit = Arc::new(credit);
+    let mut holdings = Vec::new();
+    let mut rows = Vec::new();
     for batches in tables {
         let shape = Shape::of(&batches)?;
         let holding =

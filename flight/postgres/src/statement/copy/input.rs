@@ -83,7 +83,8 @@ impl<'a> Decoder<'a> {
     }
 
     fn read_rows(&mut self, is_last: bool) -> Result<()> {
-        let (mut data, mut start) = (std::mem::take(&mut self.pending), 0);
+        let mut data = std::mem::take(&mut self.pending);
+        let mut start = 0;
         while start < data.len() {
             let rest = &data[start..];
             let length = match self.format.kind {
@@ -173,16 +174,20 @@ impl<'a> Decoder<'a> {
 
     /// Finds the fields of the first line, and returns the position of its ending.
     fn split_line(&mut self, data: &[u8], is_last: bool) -> Option<Range<usize>> {
-        let (format, is_csv) = (self.format, self.format.kind == Kind::Csv);
-        let (delimiter, special) =
-            (format.delimiter(), if is_csv { format.quote() } else { b'\\' });
-        let (mut start, mut at, mut is_encoded) = (0, 0, false);
+        let format = self.format;
+        let is_csv = self.format.kind == Kind::Csv;
+        let delimiter = format.delimiter();
+        let special = if is_csv { format.quote() } else { b'\\' };
+        let mut start = 0;
+        let mut at = 0;
+        let mut is_encoded = false;
         self.fields.clear();
         while at < data.len() {
             let byte = data[at];
             if byte == delimiter {
                 self.fields.push(Field { range: start..at, is_encoded });
-                (start, is_encoded) = (at + 1, false);
+                start = at + 1;
+                is_encoded = false;
             } else if byte == special {
                 is_encoded = true;
                 at += if is_csv { format.read_quoted(&data[at + 1..], |_| {})? } else { 1 };
@@ -270,7 +275,8 @@ fn read_digits(rest: &mut &[u8], radix: u32, most: usize) -> u8 {
 impl CopyFormat {
     /// Reads the text after an opening quote, and returns its length including the closing one.
     fn read_quoted(&self, data: &[u8], mut put: impl FnMut(u8)) -> Option<usize> {
-        let (quote, mut at) = (self.quote(), 0);
+        let quote = self.quote();
+        let mut at = 0;
         let escape = self.escape.unwrap_or(quote);
         loop {
             let byte = *data.get(at)?;

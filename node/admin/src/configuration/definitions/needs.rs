@@ -40,8 +40,8 @@ pub(super) fn spare_inputs(
     }
     let packs = defining_packs(cx)?;
     for (key, _) in of_users {
-        let ((relations, sequences), reader) =
-            (views.needs_of(key), format!("{} {key}", kind_of(key)));
+        let (relations, sequences) = views.needs_of(key);
+        let reader = format!("{} {key}", kind_of(key));
         for relation in &relations {
             let saved = relation.strip_prefix("gold.").filter(|key| views.all.contains_key(*key));
             match (saved, packs.get(base(relation))) {

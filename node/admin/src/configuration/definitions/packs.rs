@@ -53,7 +53,8 @@ pub(super) struct PackStep {
 /// Returns the pinned packs that are configuration. Those of seeds hold the rows of SQL tables.
 fn configured(cx: Context<'_>) -> Result<Vec<Arc<LoadedPack>>, Error> {
     let views = cx.handler.base.views(cx.id())?;
-    let (mut packs, seeds) = (cx.handler.base.engine().packs(cx.id())?.to_vec(), views.seeds());
+    let mut packs = cx.handler.base.engine().packs(cx.id())?.to_vec();
+    let seeds = views.seeds();
     packs.retain(|loaded| {
         let is_seed = matches!(loaded.pack.entities(), [only] if seeds.contains(only.table()));
         (loaded.pack.name() != PinViews::PACK || views.is_foreign) && !is_seed
@@ -131,7 +132,8 @@ fn keep_published_rates(
     pinned: &LoadedPack,
     files: &mut Vec<(String, Vec<u8>)>,
 ) -> Result<(), Error> {
-    let (old, declared) = (RateSheet::of(&pinned.files)?, RateSheet::of(files)?);
+    let old = RateSheet::of(&pinned.files)?;
+    let declared = RateSheet::of(files)?;
     let mut sheet = declared.clone();
     for code in declared.followed.intersection(&old.followed) {
         let months = declared.rates.get(code).into_iter().flatten();
@@ -351,7 +353,9 @@ pub(super) fn require_distinct_tables(
             for own in pack.entities() {
                 let mut rivals = other.entities().iter().filter(|e| e.table() == own.table());
                 if rivals.any(|rival| rival.name() != own.name()) {
-                    let (first, second, table) = (pack.name(), other.name(), own.table());
+                    let first = pack.name();
+                    let second = other.name();
+                    let table = own.table();
                     let message = format!("packs {first} and {second} both define silver.{table}");
                     return Err(invalid(message));
                 }

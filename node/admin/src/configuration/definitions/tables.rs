@@ -89,7 +89,8 @@ pub(super) fn changes(
     }
     let dropped = old.tables().map(|(key, _)| key).filter(|key| new.table(key).is_none());
     for key in statements.keys().chain(dropped) {
-        let (before, after) = (old.declared_table(key), new.declared_table(key));
+        let before = old.declared_table(key);
+        let after = new.declared_table(key);
         let notes = statements.get(key).filter(|_| before.is_some()).cloned().unwrap_or_default();
         all.extend(Change::of(TABLE, key, [before.as_ref(), after.as_ref()], notes)?);
     }

@@ -87,7 +87,8 @@ async fn round(
     waiting: &mut usize,
 ) -> Result<Round, Error> {
     let failed = session.declare_views(&mut new, wanted, &author(cx)).await?;
-    let (is_same, is_last) = (new.all == old.all && new.project == old.project, failed.is_empty());
+    let is_same = new.all == old.all && new.project == old.project;
+    let is_last = failed.is_empty();
     if is_same && is_last {
         return Ok(Round { change: None, is_last });
     }
@@ -134,7 +135,8 @@ pub(super) async fn plan(
     (old, mut views): (&Views, Views),
     wanted: &Declarations,
 ) -> Result<Option<ViewChange>, Error> {
-    let (mut whole, mut waiting) = (None::<ViewChange>, usize::MAX);
+    let mut whole = None::<ViewChange>;
+    let mut waiting = usize::MAX;
     loop {
         let session = proposal.session(cx.handler.base.engine())?.without_restrictions()?;
         let states = (whole.as_ref().map_or(old, |whole| &whole.views), views.clone());

@@ -39,8 +39,10 @@ pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
 
 /// Returns what the files declare, or `None` if the rules are to be left alone.
 fn take(cx: Context<'_>, files: &mut Files) -> Result<Option<AccessDocument>, Error> {
-    let (groups, grants) = (cx.declared(files, GROUPS)?, cx.declared(files, GRANTS)?);
-    let (policies, masks) = (cx.declared(files, POLICIES)?, cx.declared(files, MASKS)?);
+    let groups = cx.declared(files, GROUPS)?;
+    let grants = cx.declared(files, GRANTS)?;
+    let policies = cx.declared(files, POLICIES)?;
+    let masks = cx.declared(files, MASKS)?;
     let external = files.take_yaml(EXTERNAL)?.unwrap_or_default();
     let is_declared = groups.is_some() || grants.is_some() || policies.is_some() || masks.is_some();
     Ok(is_declared.then(|| AccessDocument {
@@ -189,8 +191,10 @@ pub(crate) async fn plan(
     definitions: &definitions::Planned,
     new_users: Vec<User>,
 ) -> Result<Planned, Error> {
-    let (now, old_users) = (current(cx)?, users::read(cx)?);
-    let (old, declared) = (now.stored_rules()?, take(cx, files)?);
+    let now = current(cx)?;
+    let old_users = users::read(cx)?;
+    let old = now.stored_rules()?;
+    let declared = take(cx, files)?;
     let redefines = !definitions.outline.is_empty();
     // Pins end grants, and keep the masks of columns that lose their mark.
     let new = if redefines { definitions.followed_rules(cx)? } else { old.clone() };

@@ -83,7 +83,8 @@ pub(super) fn resolve(
     mut declared: Value,
 ) -> Result<Resolved, Error> {
     let read = |field: &str| old.map_or(Ok(None), |old| secrets::stored(cx, old.id, field));
-    let (stored, mut kept) = (read(field)?, Vec::new());
+    let stored = read(field)?;
+    let mut kept = Vec::new();
     let (given, needed) = match Reference::of(&declared) {
         Some(reference) => (reference.given(cx, Action::ManageConnectors)?, reference.missing()),
         None if field == TAP_SETTINGS && declared.is_object() => {

@@ -65,7 +65,8 @@ fn describe(cx: Context<'_>, own: &Connector) -> Result<Source, Error> {
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     cx.permit(Action::ReadConnectors)?;
-    let (mut all, mut used) = (BTreeMap::new(), BTreeSet::new());
+    let mut all = BTreeMap::new();
+    let mut used = BTreeSet::new();
     for (name, own) in read(cx)?.into_iter().filter(|(_, own)| !own.reads_uploads()) {
         let mut source = describe(cx, &own)?;
         for value in source.config.values_mut() {
@@ -111,7 +112,8 @@ pub(crate) async fn plan<'a>(
         cx.permit(Action::ManageConnectors)?;
         let notes = vec!["its tables and their rows are kept".to_owned()];
         let change = Change::of(KIND, name, [Some(&describe(cx, own)?), None], notes)?;
-        let (tenant, connector) = (cx.tenant(), own.id.to_string());
+        let tenant = cx.tenant();
+        let connector = own.id.to_string();
         let r = pb::DeleteConnectorRequest { tenant, connector, ..Default::default() };
         steps.add(phase, change, cx.handler.connectors.delete_connector(cx.request(r)));
         if needs_room {
@@ -235,10 +237,8 @@ async fn plan_one<'a>(
     mut new: Source,
     steps: &mut Steps<'a>,
 ) -> Result<(), Error> {
-    let (kind, before) = (
-        cx.handler.connectors.kind(&new.kind)?,
-        old.as_ref().map(|own| describe(cx, own)).transpose()?,
-    );
+    let kind = cx.handler.connectors.kind(&new.kind)?;
+    let before = old.as_ref().map(|own| describe(cx, own)).transpose()?;
     match &before {
         Some(before) if before.kind != new.kind => {
             return Err(invalid(format!(
@@ -286,7 +286,8 @@ async fn plan_one<'a>(
             for field in kind.secret_keys().iter().filter(|field| !new.config.contains_key(**field))
             {
                 if secrets::stored(cx, old.id, field)?.is_some() {
-                    (config[*field], whole[*field]) = (Value::Null, Value::Null);
+                    config[*field] = Value::Null;
+                    whole[*field] = Value::Null;
                 }
             }
             cx.handler.connectors.keep_secrets(&**kind, old, &mut whole, false)?;
@@ -336,7 +337,9 @@ struct Write {
 impl Write {
     async fn run(self, cx: Context<'_>) -> Result<(), Error> {
         if let Some(config) = &self.config {
-            let (tenant, name, config_json) = (cx.tenant(), self.name.clone(), config.to_string());
+            let tenant = cx.tenant();
+            let name = self.name.clone();
+            let config_json = config.to_string();
             let written = if let Some(if_version) = self.version {
                 let r = pb::UpdateConnectorRequest {
                     tenant,

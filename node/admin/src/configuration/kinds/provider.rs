@@ -123,7 +123,8 @@ pub(crate) async fn plan<'a>(
         }
         return Ok(());
     };
-    let (reference, given) = (declared.client_secret.clone(), message(declared));
+    let reference = declared.client_secret.clone();
+    let given = message(declared);
     let provider = parse(given.clone()).map_err(|e| within(FILE, e))?;
     // A stored secret must never be sent to another provider.
     let kept = old.as_ref().filter(|old| {

@@ -69,7 +69,8 @@ pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
 
 /// Validates a policy, and returns the data that has expired under it.
 async fn expired(cx: Context<'_>, policy: Retention) -> Result<Vec<pb::ExpiredData>, Error> {
-    let (tenant, change) = (cx.tenant(), policy.message());
+    let tenant = cx.tenant();
+    let change = policy.message();
     let r = pb::ExpireDataRequest { tenant, change, dry_run: true, ..Default::default() };
     let found = Box::pin(cx.handler.lake.expire_data(cx.request(r))).await?;
     Ok(if policy.enabled { found.tables } else { Vec::new() })
@@ -81,7 +82,8 @@ pub(crate) async fn plan<'a>(
     steps: &mut Steps<'a>,
 ) -> Result<(), Error> {
     let Some(given) = files.take_yaml::<Mapping>(FILE)? else { return Ok(()) };
-    let (old, fault) = (read(cx)?, |e: serde_yaml_ng::Error| invalid(format!("{FILE}: {e}")));
+    let old = read(cx)?;
+    let fault = |e: serde_yaml_ng::Error| invalid(format!("{FILE}: {e}"));
     // An omitted field keeps its value.
     let mut all: Mapping = serde_yaml_ng::from_str(&yaml(&old)?).map_err(fault)?;
     all.extend(given);
@@ -91,8 +93,8 @@ pub(crate) async fn plan<'a>(
         return Ok(());
     };
     cx.permit(Action::ManageRetention)?;
-    let (due, already) =
-        (expired(cx, new).await.map_err(|e| within(FILE, e))?, expired(cx, old).await?);
+    let due = expired(cx, new).await.map_err(|e| within(FILE, e))?;
+    let already = expired(cx, old).await?;
     for own in due.iter().filter(|own| own.rows > 0 || own.files > 0) {
         let covers = |was: &pb::ExpiredData| {
             was.table == own.table && was.rows >= own.rows && was.files >= own.files

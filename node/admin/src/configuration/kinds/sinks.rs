@@ -76,7 +76,8 @@ fn read(cx: Context<'_>) -> Result<BTreeMap<String, Stored>, Error> {
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
-    let (mut all, mut used) = (BTreeMap::new(), BTreeSet::new());
+    let mut all = BTreeMap::new();
+    let mut used = BTreeSet::new();
     for (name, Stored { mut shown, .. }) in read(cx)? {
         shown.secret = shown.secret.map(|own| own.unique(&mut used));
         all.insert(name, shown);
@@ -143,7 +144,8 @@ async fn plan_one<'a>(
         ..Default::default()
     };
     let sink = record(cx.id(), &r)?;
-    let (before, after) = (old.map(|own| own.shown), describe(&sink, !r.secret.is_empty()));
+    let before = old.map(|own| own.shown);
+    let after = describe(&sink, !r.secret.is_empty());
     let notes = Vec::from_iter(is_rotated.then(|| "secret changes".to_owned()));
     let Some(change) = Change::of(KIND, name, [before.as_ref(), Some(&after)], notes)? else {
         return Ok(());

@@ -43,7 +43,8 @@ pub(super) fn codes(roles: &[Role]) -> Vec<i32> {
 }
 
 fn describe(user: &User) -> Account {
-    let (name, roles) = (Some(user.display_name.clone()), ordered(user.roles.clone()));
+    let name = Some(user.display_name.clone());
+    let roles = ordered(user.roles.clone());
     Account { name, roles, suspended: user.status != Status::Active }
 }
 
@@ -66,7 +67,8 @@ pub(crate) fn plan<'a>(
     let old = read(cx)?;
     let Some(declared) = cx.declared::<Account>(files, FILE)? else { return Ok(old) };
     cx.permit(Action::ReadUsers)?;
-    let (mut all, mut listed) = (old.clone(), BTreeSet::new());
+    let mut all = old.clone();
+    let mut listed = BTreeSet::new();
     for (email, account) in declared {
         let fault = |e| within(&format!("user {email}"), e);
         let exact = all.iter().position(|own| own.email == email);
@@ -122,7 +124,8 @@ fn plan_one<'a>(
     new: &User,
     steps: &mut Steps<'a>,
 ) -> Result<(), Error> {
-    let (before, after) = (old.map(describe), describe(new));
+    let before = old.map(describe);
+    let after = describe(new);
     let Some(change) = Change::of(KIND, &new.email, [before.as_ref(), Some(&after)], Vec::new())?
     else {
         return Ok(());

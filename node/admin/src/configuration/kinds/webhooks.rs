@@ -109,7 +109,8 @@ fn read(cx: Context<'_>) -> Result<BTreeMap<String, Resolved>, Error> {
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     // A system administrator sees only the hosts.
     cx.permit(Action::ReadAlerts).or_else(|_| cx.permit(Action::ManageUsers))?;
-    let (mut all, mut used) = (BTreeMap::new(), BTreeSet::new());
+    let mut all = BTreeMap::new();
+    let mut used = BTreeSet::new();
     for (name, own) in read(cx)? {
         let mut hook = own.describe(&name);
         if let Address::Secret(url) = hook.url {
@@ -128,7 +129,8 @@ pub(crate) fn plan<'a>(
     files: &mut Files,
     steps: &mut Steps<'a>,
 ) -> Result<BTreeSet<String>, Error> {
-    let (mut all, declared) = (read(cx)?, cx.declared::<Hook>(files, FILE)?);
+    let mut all = read(cx)?;
+    let declared = cx.declared::<Hook>(files, FILE)?;
     if let Some(declared) = declared {
         cx.permit(Action::ReadAlerts).or_else(|_| cx.permit(Action::ManageUsers))?;
         cx.declare(KIND, WRITES, declared.keys());
@@ -146,7 +148,8 @@ pub(crate) fn plan<'a>(
             steps.rehearse(Command::DeleteWebhook { tenant: cx.id(), name });
         }
         for (name, hook) in declared {
-            let (old, fault) = (all.get(&name), |e| within(&format!("{KIND} {name}"), e));
+            let old = all.get(&name);
+            let fault = |e| within(&format!("{KIND} {name}"), e);
             let new = resolve(cx, hook, old).map_err(fault)?;
             plan_one(cx, &name, old, &new, steps).map_err(fault)?;
             all.insert(name, new);
@@ -197,7 +200,8 @@ fn plan_one<'a>(
     new: &Resolved,
     steps: &mut Steps<'a>,
 ) -> Result<(), Error> {
-    let (before, after) = (old.map(|old| old.describe(name)), new.describe(name));
+    let before = old.map(|old| old.describe(name));
+    let after = new.describe(name);
     let mut notes = Vec::new();
     if let Some(old) = old {
         let is_hidden = matches!(after.url, Address::Secret(_));
@@ -217,7 +221,8 @@ fn plan_one<'a>(
         Format::Openlineage => pb::WebhookFormat::Openlineage,
     };
     let secret_of = |format| (new.format == format).then(|| new.secret.clone());
-    let (api_key, signing_secret) = (secret_of(Format::Openlineage), secret_of(Format::Alerts));
+    let api_key = secret_of(Format::Openlineage);
+    let signing_secret = secret_of(Format::Alerts);
     let r = pb::CreateWebhookRequest {
         tenant: cx.tenant(),
         name: name.to_owned(),

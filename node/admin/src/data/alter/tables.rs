@@ -262,7 +262,8 @@ impl AlterHandler {
         let mut plan = self.plan_swap(target, Some(files), &change)?;
         // Under its new name the table was planned as a new one, with other column IDs.
         for (spec, current) in plan.swap.tables.iter_mut().zip(current) {
-            (spec.schema_ipc, spec.rebuild) = (current.schema_ipc, None);
+            spec.schema_ipc = current.schema_ipc;
+            spec.rebuild = None;
         }
         let view = self.base.services().catalog.view();
         if renames_pack {

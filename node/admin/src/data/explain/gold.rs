@@ -31,7 +31,9 @@ impl ExplainHandler {
             let passport =
                 TablePassport::read(&self.base.services().catalog.view(), table, now_us())?;
             let is_stale = passport.build.is_some_and(|build| build.stale);
-            let (pack, mart, reads) = (String::new(), mart.clone(), Vec::new());
+            let pack = String::new();
+            let mart = mart.clone();
+            let reads = Vec::new();
             Status { pack, mart, last: None, is_stale, error: None, waiting: None, reads }
         } else {
             let pinned = self.marts.mart(tenant, &format!("{}.{}", table.layer, table.name))?;
@@ -45,15 +47,18 @@ impl ExplainHandler {
             require_column(table, &columns, column)?;
             conditions.push(condition(column, value));
         }
-        let (layer, day) = (table.layer, day_text(build.date));
-        let (mut from, mut as_of) = (table.name.clone(), String::new());
+        let layer = table.layer;
+        let day = day_text(build.date);
+        let mut from = table.name.clone();
+        let mut as_of = String::new();
         // Platinum tables and SQL tables have no `as_of_date`, and a model can have its own.
         let stored = decode_schema(&table.name, &table.schema_ipc)?;
         let has_days = stored.fields().iter().any(|field| is_build_day(field))
             && !session.views()?.has_own_day(&table.name);
         if layer == Layer::Gold && has_days {
             conditions.push(format!("as_of_date = DATE {}", quote::literal(&day)));
-            (from, as_of) = (format!("{from}__days"), format!(" as of {day}"));
+            from = format!("{from}__days");
+            as_of = format!(" as of {day}");
         }
         let sql = format!(
             "SELECT {} FROM {layer}.{} WHERE {} LIMIT 2",
@@ -94,9 +99,12 @@ impl ExplainHandler {
         let made_by = mart.columns.get(&r.column).cloned().unwrap_or_default();
         // An earlier day is never rebuilt.
         if status.last.as_ref().is_some_and(|last| last.date > build.date) {
-            (status.is_stale, status.error) = (false, None);
+            status.is_stale = false;
+            status.error = None;
         }
-        (status.pack, status.mart, status.last) = (build.pack.clone(), mart, Some(build));
+        status.pack = build.pack.clone();
+        status.mart = mart;
+        status.last = Some(build);
         Ok(pb::ExplainResponse {
             table: format!("{layer}.{}", table.name),
             row_json: text(json(&row)?.first())?,
@@ -137,7 +145,8 @@ impl ExplainHandler {
         key: &RecordBatch,
         r: &pb::ExplainRequest,
     ) -> Result<pb::ExplainResponse, Error> {
-        let (column, limit) = (r.column.as_str(), r.limit as usize);
+        let column = r.column.as_str();
+        let limit = r.limit as usize;
         let (session, mart) = self.base.engine().session_of_build(table, build, is_current)?;
         let found = match &mart.explain {
             Some(sql) => {

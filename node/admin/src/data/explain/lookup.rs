@@ -40,7 +40,9 @@ impl ExplainHandler {
         let Some(lookup) = entity.lookups().iter().find(|l| l.name == *lookup) else {
             return Ok(Vec::new());
         };
-        let (mut columns, mut from, mut places) = (Vec::new(), Vec::new(), Vec::new());
+        let mut columns = Vec::new();
+        let mut from = Vec::new();
+        let mut places = Vec::new();
         for (i, step) in lookup.steps.iter().enumerate() {
             from.push(format!("silver.{} AS s{i}", quote::identifier(&step.table)));
             columns.push(format!("s{i}._key_scope AS scope{i}, s{i}._source_key AS key{i}"));

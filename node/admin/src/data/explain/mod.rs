@@ -225,7 +225,8 @@ impl ExplainHandler {
             out.connector = connector.map(|c| c.name).unwrap_or_default();
             out.stream = shard.stream.clone();
             if let Some(commit) = view.find_commit(address).map_err(Error::from)? {
-                (out.run_id, out.bronze_commit) = (commit.run.to_string(), commit.seq.0);
+                out.run_id = commit.run.to_string();
+                out.bronze_commit = commit.seq.0;
                 out.ingested_at = Some(convert::time(commit.committed_at));
                 out.pack = commit.pack;
             }

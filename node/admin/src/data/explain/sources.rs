@@ -38,7 +38,8 @@ impl ExplainHandler {
                 .filter(|at| kind(at).is_numeric() && !kind(at).is_integer())
                 .collect(),
         };
-        let (mut stream, mut largest) = (session.run(planned.clone()).await?, Largest::new(limit));
+        let mut stream = session.run(planned.clone()).await?;
+        let mut largest = Largest::new(limit);
         while let Some(batch) = stream.try_next().await? {
             // A complete result of a mart's `explain` query keeps its own order.
             let count = batch.num_rows() + largest.rows.as_ref().map_or(0, RecordBatch::num_rows);
@@ -46,7 +47,8 @@ impl ExplainHandler {
             largest.add(&batch, by).map_err(failed)?;
         }
         drop(stream);
-        let (mut rows, truncated) = (one_batch(Vec::from_iter(largest.rows))?, largest.others > 0);
+        let mut rows = one_batch(Vec::from_iter(largest.rows))?;
+        let truncated = largest.others > 0;
         let mut other_amount = String::new();
         if let (AMOUNT, Ok(at)) = (column, rows.schema().index_of(AMOUNT)) {
             let amounts = rows.remove_column(at);
@@ -93,7 +95,8 @@ impl ExplainHandler {
         session: &QuerySession,
         traced: TracedRows,
     ) -> Result<pb::ExplainResponse, Error> {
-        let (others, is_exact) = (traced.others, traced.is_exact);
+        let others = traced.others;
+        let is_exact = traced.is_exact;
         let mut found = self.with_records(session, traced).await?;
         if is_exact {
             found.other_rows = others as u64;

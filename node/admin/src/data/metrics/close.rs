@@ -26,7 +26,8 @@ impl MetricHandler {
         request: Request<pb::CloseMonthRequest>,
     ) -> Result<pb::Closing, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::CloseMonths)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         let by = self.base.requester(&caller, &r.request_id, &r)?;
         if let Some(created) = self.base.services().catalog.previous_result(&by)? {
             let revisions = self.closings(tenant, &r.month)?.into_iter();
@@ -61,7 +62,8 @@ impl MetricHandler {
         r: &pb::CloseMonthRequest,
         last: Option<&Closing>,
     ) -> Result<Draft, Error> {
-        let (principal, tenant) = (&caller.principal, caller.tenant.id);
+        let principal = &caller.principal;
+        let tenant = caller.tenant.id;
         let reader = self.base.session_of(caller, None)?;
         let mut metrics = r.metrics.clone();
         if let Some(last) = last {
@@ -125,8 +127,10 @@ impl MetricHandler {
             request.get_ref().month.is_empty() && !request.get_ref().metrics.is_empty();
         let action = if wants_totals { Action::RunQueries } else { Action::CloseMonths };
         let caller = self.base.caller(&request, &request.get_ref().tenant, action)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
-        let (reader, has_month) = (self.base.session_of(&caller, None)?, !r.month.is_empty());
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
+        let reader = self.base.session_of(&caller, None)?;
+        let has_month = !r.month.is_empty();
         let all = if has_month {
             self.closings(tenant, &r.month)?
         } else {
@@ -157,7 +161,8 @@ impl MetricHandler {
         request: Request<pb::ReopenMonthRequest>,
     ) -> Result<pb::ReopenMonthResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::CloseMonths)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         // A repeated request would write another file, so it is recognized by its message.
         let by = self.base.requester(&caller, &r.request_id, &r)?;
         let mut deleted = Vec::new();

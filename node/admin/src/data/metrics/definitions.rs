@@ -26,7 +26,8 @@ impl MetricHandler {
             let message = format!("model {wanted} does not exist{}", suggestion(wanted, &known));
             return Err(Error::new(ErrorCode::NotFound, message));
         }
-        let (mut metrics, mut models) = (Vec::new(), Vec::new());
+        let mut metrics = Vec::new();
+        let mut models = Vec::new();
         let session = self.base.listing(&caller)?;
         for model in definitions.models.iter().filter(|m| wanted.is_empty() || m.name == *wanted) {
             if session.as_ref().is_some_and(|own| own.require_model(&model.name).is_err()) {
@@ -65,7 +66,9 @@ impl MetricHandler {
         caller: &Caller,
         name: &str,
     ) -> Result<Arc<Definitions>, Error> {
-        let (handler, tenant, name) = (self.clone(), caller.tenant.id, name.to_owned());
+        let handler = self.clone();
+        let tenant = caller.tenant.id;
+        let name = name.to_owned();
         let listing = self.base.listing(caller)?;
         let read = move || match listing {
             Some(session) => session.definitions_for(&name),

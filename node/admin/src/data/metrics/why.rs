@@ -26,7 +26,9 @@ impl MetricHandler {
         request: Request<pb::ExplainMetricChangeRequest>,
     ) -> Result<pb::MetricChange, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::TraceValues)?;
-        let (r, tenant, services) = (request.into_inner(), caller.tenant.id, self.base.services());
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
+        let services = self.base.services();
         if r.limit > MAX_ROWS {
             let message =
                 format!("the limit is at most {MAX_ROWS}; select fewer rows with --where");

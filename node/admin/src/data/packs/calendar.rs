@@ -42,7 +42,8 @@ impl PackHandler {
         let is_read = r.zone.is_empty() && r.fiscal_year_starts == 0;
         let action = if is_read { Action::ReadPacks } else { Action::ManagePacks };
         let caller = self.base.caller(&request, &r.tenant, action)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         let current = self.calendar(tenant)?;
         if changed(&current, &r) != current {
             checked(changed(&current, &r))?;

@@ -66,7 +66,8 @@ impl PackHandler {
         pack: &Arc<LoadedPack>,
         columns: &[String],
     ) -> Result<ColumnUsers, Error> {
-        let (views, mut users) = (self.base.views(table.tenant_id)?, ColumnUsers::default());
+        let views = self.base.views(table.tenant_id)?;
+        let mut users = ColumnUsers::default();
         let names_column = |sql: &str| {
             let mut words = sql.split(|c: char| !c.is_alphanumeric() && c != '_');
             words.any(|word| columns.contains(&word.to_lowercase()))
@@ -97,7 +98,8 @@ impl PackHandler {
             let own = pack.entities().iter().filter(|entity| entity.table() == name);
             own.flat_map(Entity::fields).map(|def| def.name.clone()).collect()
         };
-        let (mut dropped, remaining) = (columns(&old), columns(&new.pack));
+        let mut dropped = columns(&old);
+        let remaining = columns(&new.pack);
         dropped.retain(|column| !remaining.contains(column));
         if dropped.is_empty() || self.base.views(tenant)?.all.is_empty() {
             return Ok(());

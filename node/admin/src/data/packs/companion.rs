@@ -39,7 +39,8 @@ impl PackHandler {
             return Ok(Vec::new());
         }
         let usage = self.pack_or_files(tenant, USAGE, builtin_files(USAGE))?;
-        let (pins, stores) = (by.step("pin usage"), by.step("store usage"));
+        let pins = by.step("pin usage");
+        let stores = by.step("store usage");
         Ok(match self.pin(&pins, Some(&stores), tenant, &usage).await {
             Ok(pinned) => pinned.notices,
             // The requested pack is pinned, and works without usage.

@@ -42,8 +42,8 @@ impl PackHandler {
         let ask =
             DiffRequest { proposal, records: if r.records == 0 { RECORDS } else { r.records } };
         let (sender, updates) = mpsc::channel(4);
-        let (services, options) =
-            (Arc::clone(self.base.services()), self.base.engine().options().clone());
+        let services = Arc::clone(self.base.services());
+        let options = self.base.engine().options().clone();
         self.base.services().work.spawn(async move {
             let work =
                 |progress: Arc<_>| async move { diff(&services, &options, &ask, &progress).await };
@@ -69,8 +69,8 @@ impl PackHandler {
     ) -> Result<pb::DiffPackReport, Error> {
         let turn = self.verifications.acquire_verify_permit(proposal.tenant).await?;
         let ask = DiffRequest { proposal: proposal.clone(), records: RECORDS };
-        let (services, options) =
-            (Arc::clone(self.base.services()), self.base.engine().options().clone());
+        let services = Arc::clone(self.base.services());
+        let options = self.base.engine().options().clone();
         // Dropping the receiver stops the diff, which then deletes its scratch files.
         let (progress, _receiver) = watch::channel(Progress::default());
         let (sender, result) = oneshot::channel();
@@ -120,7 +120,8 @@ fn message(report: Report) -> pb::DiffPackReport {
 }
 
 fn metric(MetricDiff { metric, month, before, after, failed }: MetricDiff) -> pb::MetricDiff {
-    let (before, after) = (before.unwrap_or_default(), after.unwrap_or_default());
+    let before = before.unwrap_or_default();
+    let after = after.unwrap_or_default();
     pb::MetricDiff { metric, month, before, after, failed }
 }
 

@@ -36,7 +36,8 @@ impl PackHandler {
 
     async fn update_pack(&self, update: PackUpdate) -> Result<(), Error> {
         let PackUpdate { run, replaces, files } = update;
-        let (tenant, catalog) = (run.tenant_id, &self.base.services().catalog);
+        let tenant = run.tenant_id;
+        let catalog = &self.base.services().catalog;
         let files = files.into_iter().map(|(path, content)| pb::PackFile { path, content });
         let pack = self.pack_or_files(tenant, "", files.collect())?;
         require_allowed(&self.plan(tenant, &pack).await?.1.plan)?;
@@ -61,7 +62,8 @@ impl PackHandler {
         old: &str,
         new: &Pack,
     ) -> Result<(), Error> {
-        let (services, new) = (self.base.services(), Arc::new(new.clone()));
+        let services = self.base.services();
+        let new = Arc::new(new.clone());
         let old = services.packs.pack(&services.catalog, old)?;
         for (was, entity) in old.entities().iter().zip(new.entities()) {
             let is_rounded = |name: &str| {

@@ -61,8 +61,8 @@ impl PackHandler {
                 stream_names(self.base.services(), caller.tenant.id, &found)?
             }
         };
-        let (asked, packs) =
-            (Nested::parse(&r.nested)?, self.base.engine().packs(caller.tenant.id)?);
+        let asked = Nested::parse(&r.nested)?;
+        let packs = self.base.engine().packs(caller.tenant.id)?;
         let with_mode = |stream: String| {
             let recorded = packs.iter().find_map(|of| of.pack.entities_for(&stream).next());
             let mode = asked.or(recorded.map(|entity| entity.decisions().nested));

@@ -304,7 +304,8 @@ impl PackHandler {
         let has_metrics =
             pack.files.iter().any(|(path, _)| lakewright_metrics::is_metrics_file(path));
         let faults = {
-            let (view, files) = (self.base.services().catalog.view(), &pack.files);
+            let view = self.base.services().catalog.view();
+            let files = &pack.files;
             let mut faults = Vec::new();
             if has_metrics {
                 faults = lakewright_metrics::check(&view, tenant, files, &[])?;

@@ -33,7 +33,8 @@ impl PackHandler {
         name: &str,
         entity: Option<&str>,
     ) -> Result<Option<String>, Error> {
-        let (tenant, by) = (caller.tenant.id, &caller.principal);
+        let tenant = caller.tenant.id;
+        let by = &caller.principal;
         let table =
             self.base.services().catalog.view().table_by_name(tenant, Layer::Silver, name)?;
         let Some(table) = table.filter(|table| table.rows == 0) else { return Ok(None) };

@@ -32,7 +32,8 @@ impl PackHandler {
         request: Request<pb::PlanPackRequest>,
     ) -> Result<pb::PlanPackResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         let Requested { pack, notices, .. } = self.requested(tenant, &r.pack, r.files)?;
         if Box::pin(self.restored_views(tenant, &pack)).await?.is_some() {
             let notice = "Pinning this version replaces all views of the tenant.".to_owned();
@@ -112,7 +113,8 @@ impl PackHandler {
         proposal: &Proposal,
         candidate: &Candidate,
     ) -> Result<pb::PlanPackResponse, Error> {
-        let (tenant, pack) = (proposal.tenant, &candidate.pack);
+        let tenant = proposal.tenant;
+        let pack = &candidate.pack;
         let mut plan: Vec<_> = candidate.entities.iter().map(entry).collect();
         let checked = check::check(self.base.engine(), proposal, pack).await?;
         plan.extend(checked.refused.into_iter().map(|(what, why)| refusal(what, why.message)));
@@ -165,7 +167,8 @@ pub(crate) fn entry(plan: &EntityPlan) -> pb::PackPlanEntry {
         ..Default::default()
     };
     if plan.rebuild.is_some() && refused.is_empty() {
-        (entry.records, entry.bytes) = (plan.history.records, plan.history.bytes);
+        entry.records = plan.history.records;
+        entry.bytes = plan.history.bytes;
     }
     let Some(evolution) = plan.evolution.clone() else {
         entry.action = pb::PackPlanAction::Create as i32;

@@ -103,8 +103,10 @@ impl PackHandler {
         request: Request<pb::SaveMetricRequest>,
     ) -> Result<pb::SavedMetric, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
-        let (by, label) = (self.base.requester(&caller, "", &r)?, r.label.trim());
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
+        let by = self.base.requester(&caller, "", &r)?;
+        let label = r.label.trim();
         let new = define(&self.base.engine().session(tenant, None)?, &r.address, label)?;
         Box::pin(self.pin_saved_pack(&by, tenant)).await?;
         let add = |old: &LoadedPack| -> Result<Option<Files>, Error> {

@@ -45,7 +45,8 @@ impl PackHandler {
         let is_read = request.get_ref().settings.is_empty();
         let action = if is_read { Action::ReadPacks } else { Action::ManagePacks };
         let caller = self.base.caller(&request, &request.get_ref().tenant, action)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         let expected = Resource::Pin(tenant, r.pack.clone()).at(&r.etag);
         let by = self.base.requester(&caller, &r.request_id, &r)?.expecting(expected);
         let edit = |old: &LoadedPack| with_settings(old, &r.settings);
@@ -101,7 +102,8 @@ impl PackHandler {
         let new = self.pack_or_files(tenant, "", files.collect())?;
         let (tables, planned) = self.plan(tenant, &new).await?;
         require_allowed(&planned.plan)?;
-        let (replaced, record) = (old.pack.hash().to_owned(), new_record(&new, tenant));
+        let replaced = old.pack.hash().to_owned();
+        let record = new_record(&new, tenant);
         let command = Command::ReplacePack(tenant, replaced, record, tables);
         self.base.make(by, command).await?;
         self.after_pin(tenant, &new).await;

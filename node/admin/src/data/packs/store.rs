@@ -120,7 +120,8 @@ impl PackHandler {
         let Some(pinned) = view.get::<PackPins>(&(tenant, name.to_owned()))? else {
             return Ok(None);
         };
-        let (mut used, mut at) = (std::collections::BTreeSet::new(), 0);
+        let mut used = std::collections::BTreeSet::new();
+        let mut at = 0;
         for (_, table) in view.scan::<Tables>(&(tenant, Layer::Silver))? {
             for operation in
                 view.operations(table.id).take_while(|_| table.pack.as_ref() == Some(&pinned))

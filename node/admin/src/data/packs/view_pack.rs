@@ -114,13 +114,15 @@ impl PackHandler {
         &self,
         proposal: &Proposal,
     ) -> Result<Vec<pb::PackPlanEntry>, Error> {
-        let (tenant, mut entries) = (proposal.tenant, Vec::new());
+        let tenant = proposal.tenant;
+        let mut entries = Vec::new();
         let rules =
             self.base.services().catalog.view().get::<TenantRules>(&tenant)?.unwrap_or_default();
         if rules.row_security.is_empty() {
             return Ok(entries);
         }
-        let (mut old, mut new) = (BTreeSet::new(), BTreeSet::new());
+        let mut old = BTreeSet::new();
+        let mut new = BTreeSet::new();
         for candidate in &proposal.packs {
             let [had, has] = self.table_versions(proposal, &candidate.pack.pack)?;
             old.extend(had);
@@ -148,7 +150,8 @@ impl PackHandler {
         proposal: &Proposal,
         pack: &Arc<LoadedPack>,
     ) -> Result<Vec<pb::PackPlanEntry>, Error> {
-        let (tenant, stored) = (proposal.tenant, self.base.views(proposal.tenant)?);
+        let tenant = proposal.tenant;
+        let stored = self.base.views(proposal.tenant)?;
         let proposed = proposal.views.as_ref().map(|own| Views::of(std::slice::from_ref(own)));
         let views = proposed.unwrap_or_else(|| Arc::clone(&stored));
         if views.all.is_empty() && stored.all.is_empty() {
@@ -228,7 +231,8 @@ impl PackHandler {
         if affected.is_empty() {
             return Ok(());
         }
-        let (session, mut views) = (self.base.view_session(tenant)?, Views::clone(&before));
+        let session = self.base.view_session(tenant)?;
+        let mut views = Views::clone(&before);
         session.recheck_views(&mut views, affected).await;
         if views.all == before.all {
             return Ok(());

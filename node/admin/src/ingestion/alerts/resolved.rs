@@ -16,7 +16,8 @@ pub(super) const LASTING: [&str; 5] =
 
 impl AlertHandler {
     pub(super) fn is_resolved(&self, tenant: TenantId, alert: &Alert) -> Result<bool, Error> {
-        let (catalog, subject) = (&self.base.services().catalog, alert.subject.as_str());
+        let catalog = &self.base.services().catalog;
+        let subject = alert.subject.as_str();
         if let Some(key) = alert.connector.map(|id| (tenant, id)) {
             let view = catalog.view();
             if view

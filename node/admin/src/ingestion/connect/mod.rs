@@ -59,7 +59,8 @@ impl ConnectHandler {
             .caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?
             .tenant
             .id;
-        let (node, id) = (self.base.services().reach.node_role.as_deref(), external_id(tenant));
+        let node = self.base.services().reach.node_role.as_deref();
+        let id = external_id(tenant);
         let parts = request.into_inner().settings.map(|given| forms::parts(&given, "", tenant));
         let permissions = policy::permissions(&parts.transpose()?.unwrap_or_default());
         let pretty = |json: Value| format!("{json:#}");

@@ -33,7 +33,8 @@ impl Flow<'_> {
     }
 
     async fn pin_object(&mut self, part: &Part, stream: &str) -> Result<(), Error> {
-        let ((tenant, connector), name) = (self.names(part), table_name(stream));
+        let (tenant, connector) = self.names(part);
+        let name = table_name(stream);
         if self.is_pinned(&name)? {
             return Err(invalid(format!("another pack named {name} is pinned")));
         }

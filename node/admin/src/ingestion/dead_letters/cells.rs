@@ -8,7 +8,8 @@ pub(super) fn split(format: &str, payload: &[u8]) -> Option<(Vec<String>, Vec<St
     let (dialect, header) = csv_of(format)?;
     let names: Vec<String> = serde_json::from_str(header).ok()?;
     let text = String::from_utf8_lossy(payload);
-    let (line, mut found) = (text.trim_end_matches(['\r', '\n']), Vec::new());
+    let line = text.trim_end_matches(['\r', '\n']);
+    let mut found = Vec::new();
     if cells(line, dialect, &mut found).is_err() {
         cells(line, Dialect { quotes: Quotes::Text, ..dialect }, &mut found).ok()?;
     }

@@ -32,7 +32,8 @@ struct Inputs {
 
 impl Inputs {
     fn read(view: &View<'_>, table: &Table, summary: &QualitySummary) -> Result<Self, Error> {
-        let (tenant, mut all) = (table.tenant_id, Vec::new());
+        let tenant = table.tenant_id;
+        let mut all = Vec::new();
         for shard in shards(view, tenant, &table.streams)? {
             let end = (tenant, shard.id, u64::MAX, 0);
             let last = view.previous::<Dismissals>(&(tenant, shard.id), &end)?;
@@ -70,7 +71,8 @@ impl DeadLetterHandler {
         &self,
         before: &HashMap<TableId, Inputs>,
     ) -> Result<HashMap<TableId, Inputs>, Error> {
-        let (catalog, mut counted) = (&self.base.services().catalog, HashMap::new());
+        let catalog = &self.base.services().catalog;
+        let mut counted = HashMap::new();
         let summaries = catalog.view().all::<TableQuality>()?;
         for ((tenant, name), summary) in summaries {
             if summary.open_letters + summary.resolved.unwrap_or(0) == 0
@@ -106,8 +108,9 @@ impl DeadLetterHandler {
         let catalog = &self.base.services().catalog;
         let Some(tenant) = catalog.view().get::<Tenants>(&table.tenant_id)? else { return Ok(()) };
         let wanted = format!("WHERE entity = {}", quote::literal(&table.subject));
-        let (mut history, mut cursor, mut closed) =
-            (History::default(), Cursor::new(NEWEST_FIRST), 0_u64);
+        let mut history = History::default();
+        let mut cursor = Cursor::new(NEWEST_FIRST);
+        let mut closed = 0_u64;
         let resolved = loop {
             let Rows { entries: mut found, keys, has_more } =
                 self.letters(&tenant, &wanted, &cursor, MAX_ADDRESSES).await?;

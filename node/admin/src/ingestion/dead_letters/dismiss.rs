@@ -30,7 +30,8 @@ fn dismissals(letters: &[pb::DeadLetter]) -> Result<Vec<Dismissal>, Error> {
     let mut all = Vec::new();
     for ((shard, run, entity), mut offsets) in groups {
         offsets.sort_unstable();
-        let (run, entity) = (run.parse()?, entity.clone());
+        let run = run.parse()?;
+        let entity = entity.clone();
         all.push(Dismissal { shard, run, entity, ranges: ranges(&offsets) });
     }
     Ok(all)
@@ -43,8 +44,9 @@ impl DeadLetterHandler {
     ) -> Result<pb::DismissDeadLettersResponse, Error> {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::ReplayDeadLetters)?;
-        let (r, tenant, catalog) =
-            (request.into_inner(), &caller.tenant, &self.base.services().catalog);
+        let r = request.into_inner();
+        let tenant = &caller.tenant;
+        let catalog = &self.base.services().catalog;
         let of_run = self.of_run(tenant, &r.run_id).await?;
         let wanted = filter([
             self.of_connector(tenant, &r.connector)?,
@@ -58,7 +60,8 @@ impl DeadLetterHandler {
             let message = "specify the dead letters to dismiss by address or filter, or pass --all";
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
-        let (mut open, mut unknown) = (Vec::new(), BTreeSet::new());
+        let mut open = Vec::new();
+        let mut unknown = BTreeSet::new();
         for address in &r.addresses {
             unknown.insert(address.parse::<RecordAddress>()?.to_string());
         }

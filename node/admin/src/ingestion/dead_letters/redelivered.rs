@@ -88,7 +88,8 @@ impl DeadLetterHandler {
         tenant: &Tenant,
         history: &mut History,
     ) -> Result<HashMap<[u8; 32], RecordAddress>, Error> {
-        let (catalog, mut first) = (&self.base.services().catalog, HashMap::new());
+        let catalog = &self.base.services().catalog;
+        let mut first = HashMap::new();
         let all = catalog.view().scan::<Dismissals>(&tenant.id)?;
         let runs: BTreeSet<String> = all.iter().map(|(_, of)| format!("'{}'", of.run)).collect();
         if runs.is_empty() {

@@ -38,7 +38,8 @@ impl ConnectorSync {
     }
 
     async fn read(&self, at: usize, stream: &str) -> Result<Run, Error> {
-        let (services, scope) = (self.handler.base.services(), RunScope::Incremental);
+        let services = self.handler.base.services();
+        let scope = RunScope::Incremental;
         for attempt in 0..START_ATTEMPTS {
             // A refusal is remembered like any other result, so each attempt has its own ID.
             let by = self.by.step(&format!("{stream} {attempt}"));
@@ -56,7 +57,8 @@ impl ConnectorSync {
                     return succeeded(ended);
                 }
             }
-            let (connector, mode) = (&self.connector, RunMode::Batch);
+            let connector = &self.connector;
+            let mode = RunMode::Batch;
             match runs::start(services, by, connector, Some(stream), mode, scope, "manual").await {
                 Ok(id) => return succeeded(self.follow(at, id).await?),
                 Err(e) if e.code == ErrorCode::AlreadyExists => {}
@@ -118,11 +120,13 @@ fn succeeded(run: Run) -> Result<Run, Error> {
 
 /// Returns what a run that has ended left out of its tables.
 fn notices(run: &Run) -> Vec<String> {
-    let (stream, counts) = (&run.entity, &run.counts);
+    let stream = &run.entity;
+    let counts = &run.counts;
     let mut all: Vec<String> =
         run.gaps.iter().map(|gap| format!("gap in {stream}: {gap}")).collect();
     if counts.rejected > 0 {
-        let (count, id) = (counts.rejected, run.id);
+        let count = counts.rejected;
+        let id = run.id;
         all.push(
             format!("rejected records of {stream}: {count}")
                 .advise("; see `{}`", [Step::ListRejectedOfRun.on(id)])

@@ -20,7 +20,8 @@ const INDEXES: List = |progress| &mut progress.indexes;
 impl ConnectorSync {
     /// Returns once everything that depends on these runs has their records.
     pub(super) async fn update_tables(&self, runs: &[Run]) -> Result<(), Error> {
-        let (services, tenant) = (self.handler.base.services(), self.connector.tenant_id);
+        let services = self.handler.base.services();
+        let tenant = self.connector.tenant_id;
         let tables = self.await_silver(runs).await?;
         let marts =
             dependents::marts(services, self.handler.base.engine(), tenant, &tables).await?;

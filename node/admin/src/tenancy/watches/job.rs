@@ -80,9 +80,11 @@ impl TenantJob for WatchJob {
     async fn run(&self, tenant: TenantId, state: &mut Self::State) -> Result<Option<i64>, Error> {
         let all = self.handler.base.services().catalog.view().scan::<Watches>(&tenant)?;
         state.retain(|id, _| all.iter().any(|(_, watch)| watch.state.next == *id));
-        let (mut next, rest) = (after(cluster_us(), INTERVAL), REST * all.len() as u32);
+        let mut next = after(cluster_us(), INTERVAL);
+        let rest = REST * all.len() as u32;
         for (key, watch) in all {
-            let (pause, started) = (state.entry(watch.state.next).or_default(), Instant::now());
+            let pause = state.entry(watch.state.next).or_default();
+            let started = Instant::now();
             if pause.until <= cluster_us() {
                 let Err(e) = Box::pin(self.check(&key, &watch)).await else {
                     let until = after(cluster_us(), (started.elapsed() * rest).min(INTERVAL));
@@ -152,7 +154,8 @@ impl WatchJob {
         watch: &Watch,
         alert: &Alert,
     ) -> Result<Option<String>, Error> {
-        let (services, tenant) = (self.handler.base.services(), webhook.tenant_id);
+        let services = self.handler.base.services();
+        let tenant = webhook.tenant_id;
         let secret = services.secrets.open_webhook(tenant, &webhook.name, &webhook.secret)?;
         // A retry with other figures must not be taken for a duplicate.
         let hash = Sha256::digest(format!("{} {}", watch.state.next, alert.message));

@@ -51,7 +51,8 @@ fn threshold(text: &str) -> Result<Option<String>, Error> {
 }
 
 pub(crate) fn record(asked: pb::Watch) -> Result<Watch, Error> {
-    let (above, below) = (threshold(&asked.above)?, threshold(&asked.below)?);
+    let above = threshold(&asked.above)?;
+    let below = threshold(&asked.below)?;
     match [&above, &below].map(|limit| limit.as_deref().and_then(messages::number)) {
         [None, None] if !asked.weekly => {
             return Err(invalid("choose a threshold or the weekly digest"));
@@ -123,8 +124,8 @@ impl WatchHandler {
             self.watched_part(&caller, &r.id, &r.figure)?;
         let watch = r.watch.map(record).transpose()?;
         if let Some(watch) = &watch {
-            let (status, webhook) =
-                (self.watch_status(&key)?, watch.webhook.clone().unwrap_or_default());
+            let status = self.watch_status(&key)?;
+            let webhook = watch.webhook.clone().unwrap_or_default();
             if !status.webhooks.contains(&webhook) {
                 return Err(invalid(format!(
                     "there is no destination {webhook:?} that receives watched questions"
@@ -141,7 +142,8 @@ impl WatchHandler {
             let session = self.base.session_of(&caller, None)?;
             check_question(self, &caller, session, &bookmark.address, watch).await?;
         }
-        let (by, expected) = (&caller.principal, Resource::Watch(key.clone()).at(&r.etag));
+        let by = &caller.principal;
+        let expected = Resource::Watch(key.clone()).at(&r.etag);
         let is_mailed = self.base.services().catalog.view().get::<Mailings>(&key)?.is_some();
         let command = match watch {
             None if is_reference && !is_mailed => Command::SetBookmark(key.clone(), None),
@@ -218,8 +220,8 @@ impl WatchHandler {
         key: &BookmarkKey,
         watch: &Watch,
     ) -> Result<Result<Webhook, &'static str>, Error> {
-        let (view, name) =
-            (self.base.services().catalog.view(), watch.webhook.clone().unwrap_or_default());
+        let view = self.base.services().catalog.view();
+        let name = watch.webhook.clone().unwrap_or_default();
         let is_paused = view.site()?.pauses(&Integration::Webhook(key.0, name.clone()));
         Ok(match view.get::<Webhooks>(&(key.0, name))? {
             None => Err("its destination was deleted"),

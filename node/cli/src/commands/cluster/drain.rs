@@ -50,7 +50,9 @@ pub(super) async fn wait(ctx: &Context, node: u64, timeout: Duration) -> Result<
 
 /// Returns the member's last state. `limit` applies only to the work of its clients.
 async fn poll(ctx: &Context, node: u64, limit: Duration) -> Result<Member, Error> {
-    let (began, mut reported, mut needed_since) = (Instant::now(), None, None);
+    let began = Instant::now();
+    let mut reported = None;
+    let mut needed_since = None;
     let mut last_report: Option<(String, Instant)> = None;
     loop {
         let found = super::cluster(ctx).await?;
@@ -61,7 +63,8 @@ async fn poll(ctx: &Context, node: u64, limit: Duration) -> Result<Member, Error
             let message = format!("node {node} was resumed or restarted; drain it again");
             return Err(Error::new(ErrorCode::Conflict, message));
         }
-        let (left, work) = (member.shards + member.buckets, in_progress(&member));
+        let left = member.shards + member.buckets;
+        let work = in_progress(&member);
         if left > 0 {
             if reported.replace(left) != Some(left) {
                 ctx.out.hint(&format!("node {node} has {left} shards and buckets left"));

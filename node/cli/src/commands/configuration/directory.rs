@@ -16,7 +16,8 @@ fn at<T>(path: &Path, result: io::Result<T>) -> Result<T, Error> {
 
 /// Lists the YAML files of a directory and all files of its folders, except hidden ones.
 fn list(root: &Path) -> Result<Vec<String>, Error> {
-    let (mut found, mut folders) = (Vec::new(), vec![String::new()]);
+    let mut found = Vec::new();
+    let mut folders = vec![String::new()];
     while let Some(folder) = folders.pop() {
         let place = root.join(&folder);
         if folder.matches('/').count() > MAX_DEPTH {

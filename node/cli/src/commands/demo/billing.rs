@@ -91,7 +91,8 @@ impl Billing {
         });
         self.files.write(FEED_AGREEMENTS, &agreement);
         if sale.end <= self.now {
-            (agreement["status"], agreement["valid_from"]) = (json!(status), json!(sale.end));
+            agreement["status"] = json!(status);
+            agreement["valid_from"] = json!(sale.end);
             self.files.write(FEED_AGREEMENTS, &agreement);
         }
         self.invoice(sale, sale.start, sale.start..sale.end, sale.cents);
@@ -203,8 +204,8 @@ impl Billing {
 
     /// Writes the monthly payouts. One fails, and the next includes its lines.
     pub fn finish(mut self) -> Files {
-        let (collected, mut lines) =
-            (std::mem::take(&mut self.collected), Vec::<(Value, i64)>::new());
+        let collected = std::mem::take(&mut self.collected);
+        let mut lines = Vec::<(Value, i64)>::new();
         let failure = month_of(self.now) - Months::new(3);
         for (day, new) in collected.range(..=self.now) {
             lines.extend(new.iter().cloned());

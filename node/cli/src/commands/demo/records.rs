@@ -286,8 +286,10 @@ impl Simulation {
             "InvolvementType": if deal.number % 17 < 13 { "Co-Sell" } else { "For Visibility Only" },
         });
         self.files.write(SUMMARIES, &summary);
-        let (mut stage, mut changed) = (0, deal.created);
-        let (mut is_won, mut is_lost) = (false, false);
+        let mut stage = 0;
+        let mut changed = deal.created;
+        let mut is_won = false;
+        let mut is_lost = false;
         while !is_won && !is_lost {
             let next = changed + self.days(10, 55);
             if next > self.now {
@@ -338,7 +340,9 @@ impl Simulation {
     fn agreements(&mut self, deal: &Deal, mut start: Time) {
         let id = |term: u32| format!("agmt-{:06}{term:02}", deal.number);
         let months: u32 = self.pick(&[6, 6, 12]);
-        let (mut monthly, mut term, mut first) = (deal.annual_value / 12, 1, 1);
+        let mut monthly = deal.annual_value / 12;
+        let mut term = 1;
+        let mut first = 1;
         self.billing.account(&deal.aws_account(), &deal.company, deal.place.1, start);
         while start <= self.now {
             let end = start + Months::new(months);
@@ -392,9 +396,11 @@ impl Simulation {
             term += 1;
             if renews {
                 let percent: u32 = self.pick(&[70, 85, 100, 100, 115, 125, 140, 160]);
-                (start, monthly) = (end, monthly * percent / 100);
+                start = end;
+                monthly = monthly * percent / 100;
             } else if self.happens(35) {
-                (start, first) = (end + self.days(62, 150), term);
+                start = end + self.days(62, 150);
+                first = term;
             } else {
                 break;
             }

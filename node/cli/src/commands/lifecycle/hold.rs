@@ -40,7 +40,9 @@ fn view(hold: &Hold) -> Value {
 }
 
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
-    let (mut admin, tenant, request_id) = (ctx.admin().await?, ctx.tenant(), String::new());
+    let mut admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
+    let request_id = String::new();
     match cmd {
         Cmd::Create { name, table, subject: subjects, reason } => {
             let table = table.unwrap_or_default();

@@ -57,7 +57,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Enable(args) => return set(ctx, args, Some(true)).await,
         Cmd::Disable => return policy::update(ctx, Periods::default().change(Some(false))).await,
         Cmd::Plan { periods, after } => {
-            let (change, after_days) = (Some(periods.change(Some(true))), after.unwrap_or(0));
+            let change = Some(periods.change(Some(true)));
+            let after_days = after.unwrap_or(0);
             ExpireDataRequest { tenant, dry_run: true, change, after_days, ..Default::default() }
         }
         Cmd::Run { dry_run } => {
@@ -89,7 +90,8 @@ async fn expire(ctx: &Context, request: ExpireDataRequest) -> Result<Vec<Expired
 }
 
 async fn set(ctx: &Context, args: Change, retention: Option<bool>) -> Result<(), Error> {
-    let (tenant, change) = (ctx.tenant(), args.periods.change(retention));
+    let tenant = ctx.tenant();
+    let change = args.periods.change(retention);
     if !args.yes {
         let plan = ExpireDataRequest {
             tenant,

@@ -94,7 +94,8 @@ fn print_cost(ctx: &Context, cost: &StorageCost) -> Result<(), Error> {
     let (now, then) = cost.lines.iter().fold((0.0, 0.0), |(now, then), line| {
         (now + line.monthly_usd, then + line.projected_monthly_usd)
     });
-    let (saving, once) = (now - then, cost.transition_usd);
+    let saving = now - then;
+    let once = cost.transition_usd;
     if ctx.out.format() == Format::Json {
         return ctx.out.json(&json!({
             "lines": rows, "monthly_usd": now, "projected_monthly_usd": then,

@@ -96,14 +96,17 @@ pub(super) async fn load(
     files: &[LocalFile],
     is_planned: &mut bool,
 ) -> Result<LoadResult, Error> {
-    let (is_dry_run, mut is_sent) = (options.dry_run, files.is_empty());
+    let is_dry_run = options.dry_run;
+    let mut is_sent = files.is_empty();
     let first = LoadFilesRequest { options: Some(options), end: is_sent, ..Default::default() };
     let (requests, rest) = mpsc::channel(4);
     let call = admin.load_files(stream::iter([first]).chain(ReceiverStream::new(rest)));
     let mut events = call.await.map_err(|s| explain(&s))?.into_inner();
     let sizes = files.iter().filter_map(|file| Some(file.path.as_ref()?.metadata().ok()?.len()));
     let mut progress = Progress::new(out);
-    let (own, sender, bar) = (files.to_vec(), requests.clone(), progress.sending(sizes.sum()));
+    let own = files.to_vec();
+    let sender = requests.clone();
+    let bar = progress.sending(sizes.sum());
     let mut sending = Box::pin(async move {
         tokio::task::spawn_blocking(move || send(own, &sender, &bar)).await.map_err(internal)?
     });
@@ -131,7 +134,8 @@ pub(super) async fn load(
                 let _ = requests.send(LoadFilesRequest { answer, ..Default::default() }).await;
             }
             Event::Plan(table) => {
-                (*is_planned, printed) = (true, table.notices.len());
+                *is_planned = true;
+                printed = table.notices.len();
                 report::plan(out, &table)?;
             }
             Event::Outcome(table) => {

@@ -183,7 +183,8 @@ impl Hints {
 pub(crate) async fn infer(ctx: &Context, files: &[String], hints: &Hints) -> Result<(), Error> {
     let found = lakewright_load::find(files, lakewright_load::Documents::None)?;
     found.unreadable.iter().for_each(|why| ctx.out.remark(why));
-    let (options, (client, mut events)) = (hints.options(&found), Client::local());
+    let options = hints.options(&found);
+    let (client, mut events) = Client::local();
     let print = async {
         let mut progress = Progress::new(ctx.out);
         while let Some(Ok(LoadFilesResponse { event: Some(event) })) = events.recv().await {

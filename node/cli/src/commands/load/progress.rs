@@ -43,7 +43,8 @@ impl Estimate {
 
     /// Returns `None` before a rate is known, during a stall, and once `total` is reached.
     fn remaining(&self, now: Instant, total: u64) -> Option<Duration> {
-        let ((start, first), (end, done)) = (*self.samples.front()?, *self.samples.back()?);
+        let (start, first) = *self.samples.front()?;
+        let (end, done) = *self.samples.back()?;
         let span = end - start;
         if self.samples.len() < MIN_SAMPLES || span < MIN_SPAN || done >= total {
             return None;
@@ -121,7 +122,8 @@ impl Progress {
                 _ => LOADING,
             };
             let bar = ProgressBar::new(now.total).with_prefix(printable(&now.table).into_owned());
-            (self.shown, self.bar) = (stage, draw(self.out, bar.with_position(now.done), template));
+            self.shown = stage;
+            self.bar = draw(self.out, bar.with_position(now.done), template);
         }
         self.bar.set_position(now.done);
         // The markers of deleted rows count as records too.
@@ -146,7 +148,8 @@ mod tests {
     /// Returns the seconds left after the last of these `(second, done)` observations.
     fn left(observations: &[(u64, u64)], total: u64) -> Option<u64> {
         let start = Instant::now();
-        let (mut estimate, mut now) = (Estimate::default(), start);
+        let mut estimate = Estimate::default();
+        let mut now = start;
         for &(second, done) in observations {
             now = start + Duration::from_secs(second);
             estimate.observe(now, done);

@@ -45,7 +45,8 @@ fn check_read_only(sql: &str) -> Result<(), Error> {
 
 /// Returns the question in the arguments.
 fn question(args: &Arguments<'_>, metrics: Vec<String>) -> Result<Question, Error> {
-    let (by, conditions) = (args.list("by"), args.list("where"));
+    let by = args.list("by");
+    let conditions = args.list("where");
     check_read_only(&conditions.concat())?;
     let question = Question { by, conditions, ..Question::of(metrics) };
     Ok(question.filtered(args.list("filters")).during(&args.text("period")))
@@ -131,8 +132,8 @@ impl Assistant {
         let found = lakewright_api::whole_list!(admin, list_metrics, metrics, request);
         let mut found = found.map_err(|s| explain(&s))?.into_inner();
         let freshness = self.freshness("SELECT 1").await?;
-        let (wanted, limit) =
-            (args.text("containing").to_lowercase(), args.limit(u32::MAX) as usize);
+        let wanted = args.text("containing").to_lowercase();
+        let limit = args.limit(u32::MAX) as usize;
         found.metrics.retain(|m| {
             format!("{}.{} {}", m.model, m.name, m.description).to_lowercase().contains(&wanted)
         });
@@ -151,7 +152,8 @@ impl Assistant {
     }
 
     async fn list_values(&self, args: &Arguments<'_>) -> Result<Linked, Error> {
-        let (dimension, text) = (args.text("dimension"), args.text("containing"));
+        let dimension = args.text("dimension");
+        let text = args.text("containing");
         let ask = self.bind(Question::of([args.text("metric")]).grouped_by(&dimension)).await?;
         let found =
             self.rows(&ask.values(&dimension, &text)?, args.limit(DEFAULT_ROWS), MAX_BYTES).await?;
@@ -192,7 +194,8 @@ impl Assistant {
         let mut ask = self
             .bind(Question { comparison, ..question(args, vec![args.text("metric")])? })
             .await?;
-        let (notices, admin) = (self.unknown_values(&ask).await?, self.to.admin.clone().admin());
+        let notices = self.unknown_values(&ask).await?;
+        let admin = self.to.admin.clone().admin();
         let found =
             compare_question(admin, String::new(), &mut ask, args.limit(DEFAULT_ITEMS)).await;
         let mut answer = compare::view(&found.map_err(|s| explain(&s))?);
@@ -227,8 +230,9 @@ impl Assistant {
     }
 
     async fn search(&self, args: &Arguments<'_>) -> Result<Linked, Error> {
-        let (mut index, words, limit) =
-            (args.text("index"), args.text("query"), args.limit(DEFAULT_ITEMS));
+        let mut index = args.text("index");
+        let words = args.text("query");
+        let limit = args.limit(DEFAULT_ITEMS);
         if index.is_empty() {
             let found =
                 self.rows("SELECT name FROM system.indexes", DEFAULT_ROWS, MAX_BYTES).await?;
@@ -238,9 +242,11 @@ impl Assistant {
                 all => return Err(invalid(format!("choose an index: {}", all.join(", ")))),
             };
         }
-        let (from, text) = (quote::literal(&index), quote::literal(&words));
+        let from = quote::literal(&index);
+        let text = quote::literal(&words);
         let mut params = vec![("index", index), ("q", words)];
-        let (mut call, mut columns) = (format!("search({from}, {text}, {limit})"), "*".to_owned());
+        let mut call = format!("search({from}, {text}, {limit})");
+        let mut columns = "*".to_owned();
         if let Some(passages) = args.number("passages") {
             call = format!(
                 "search({from}, {text}, {limit}, passages => {passages}, excerpt => {TEXT_CHARS})"

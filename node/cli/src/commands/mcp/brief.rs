@@ -114,12 +114,14 @@ fn summarize_metrics(answer: &mut Value) -> Vec<String> {
 /// Shortens the passages of a search to the part that matches.
 fn clip_passages(answer: &mut Value, query: &str) -> Option<String> {
     let column = answer["columns"].as_array()?.iter().position(|name| name == "passage")?;
-    let (mut excerpts, mut is_clipped) = (Excerpts::new(Keywords::parse(query), TEXT_CHARS), false);
+    let mut excerpts = Excerpts::new(Keywords::parse(query), TEXT_CHARS);
+    let mut is_clipped = false;
     for row in answer["rows"].as_array_mut()? {
         let Some(Value::String(passage)) = row.get_mut(column) else { continue };
         let excerpt = excerpts.of(passage, &[]).map(|excerpt| excerpt.to_string());
         if let Some(excerpt) = excerpt.filter(|excerpt| excerpt != passage) {
-            (*passage, is_clipped) = (excerpt, true);
+            *passage = excerpt;
+            is_clipped = true;
         }
     }
     is_clipped.then(|| "the other parts of the passages, which `passages` can add".to_owned())
@@ -148,7 +150,8 @@ fn clip_texts(answer: &mut Value) -> Vec<String> {
 
 /// Shortens the longest block of a report until the answer fits. Each keeps its first row.
 fn cut_blocks(answer: &mut Value) -> Vec<String> {
-    let (mut excess, mut cut) = (excess(answer), Vec::new());
+    let mut excess = excess(answer);
+    let mut cut = Vec::new();
     let Some(blocks) = answer.get_mut("blocks").and_then(Value::as_array_mut) else { return cut };
     while excess > 0 {
         let longer = blocks.iter_mut().filter(|block| length(&block["rows"]) > 1);
@@ -163,15 +166,16 @@ fn cut_blocks(answer: &mut Value) -> Vec<String> {
 
 /// Shortens the largest list until the answer fits. Each keeps its first entry.
 fn cut_lists(answer: &mut Value) -> Vec<String> {
-    let (lengths, mut sizes) =
-        (LISTS.map(|name| length(&answer[name])), LISTS.map(|name| size(&answer[name])));
+    let lengths = LISTS.map(|name| length(&answer[name]));
+    let mut sizes = LISTS.map(|name| size(&answer[name]));
     let mut excess = excess(answer);
     while excess > 0 {
         let longer = (0..LISTS.len()).filter(|at| length(&answer[LISTS[*at]]) > 1);
         let Some(at) = longer.max_by_key(|at| sizes[*at]) else { break };
         let freed =
             answer[LISTS[at]].as_array_mut().and_then(Vec::pop).map_or(0, |last| size(&last) + 1);
-        (sizes[at], excess) = (sizes[at] - freed, excess.saturating_sub(freed));
+        sizes[at] = sizes[at] - freed;
+        excess = excess.saturating_sub(freed);
     }
     let cut = LISTS.into_iter().zip(lengths).filter(|(name, all)| length(&answer[name]) < *all);
     cut.map(|(name, all)| format!("the last {} of {all} {name}", all - length(&answer[name])))
@@ -180,7 +184,8 @@ fn cut_lists(answer: &mut Value) -> Vec<String> {
 
 /// Narrows the only row that remains.
 fn cut_columns(answer: &mut Value) -> Vec<String> {
-    let (all, mut excess) = (length(&answer["columns"]), excess(answer));
+    let all = length(&answer["columns"]);
+    let mut excess = excess(answer);
     while excess > 0 && length(&answer["columns"]) > 1 {
         for list in ["/columns", "/rows/0"] {
             let last = answer.pointer_mut(list).and_then(Value::as_array_mut).and_then(Vec::pop);

@@ -51,15 +51,15 @@ impl Assistant {
                 values.iter().flatten().count()
             ]);
         }
-        let (known, mut notices) =
-            (Vec::from_iter(found.rows.into_iter().flatten().flatten()), Vec::new());
+        let known = Vec::from_iter(found.rows.into_iter().flatten().flatten());
+        let mut notices = Vec::new();
         for value in values {
             let Some(value) = value.as_ref().filter(|value| !known.contains(value)) else {
                 continue;
             };
             // A number or a time has several spellings, and the list may be incomplete.
-            let (column, condition) =
-                (quote::identifier(dimension), Filter::equals(dimension, Some(value)));
+            let column = quote::identifier(dimension);
+            let condition = Filter::equals(dimension, Some(value));
             let probe =
                 format!("SELECT {column} FROM {} WHERE {condition} GROUP BY 1", ask.table());
             if self.rows(&probe, 1, usize::MAX).await?.rows.is_empty() {

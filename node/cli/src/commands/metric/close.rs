@@ -134,7 +134,8 @@ pub(super) async fn list(ctx: &Context, args: ListArgs) -> Result<(), Error> {
 }
 
 pub(super) async fn reopen(ctx: &Context, args: ReopenArgs) -> Result<(), Error> {
-    let (month, request_id) = (args.month, uuid::Uuid::now_v7().to_string());
+    let month = args.month;
+    let request_id = uuid::Uuid::now_v7().to_string();
     let request = pb::ReopenMonthRequest { tenant: ctx.tenant(), month: month.clone(), request_id };
     let reopened = ctx.admin().await?.reopen_month(request).await.map_err(|s| explain(&s))?;
     let pb::ReopenMonthResponse { deleted, locked_by } = reopened.into_inner();

@@ -26,7 +26,8 @@ pub(super) async fn list(ctx: &Context, model: String) -> Result<(), Error> {
 
 pub(super) async fn show(ctx: &Context, name: &str) -> Result<(), Error> {
     let found = get(ctx, &mut ctx.admin().await?, name).await?;
-    let (metric, model) = (found.metric.unwrap_or_default(), found.model.unwrap_or_default());
+    let metric = found.metric.unwrap_or_default();
+    let model = found.model.unwrap_or_default();
     let sql = format!(
         "SELECT MEASURE({}) FROM {SCHEMA}.{}",
         quote::identifier(&metric.name),

@@ -41,7 +41,8 @@ const COLUMNS: [(&str, &str); 8] = [
 
 pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     let Args { metric, since, until, filters, limit } = args;
-    let (tenant, until) = (ctx.tenant(), until.unwrap_or_default());
+    let tenant = ctx.tenant();
+    let until = until.unwrap_or_default();
     let request = pb::ExplainMetricChangeRequest { tenant, metric, since, until, filters, limit };
     let response = ctx.admin().await?.explain_metric_change(request).await;
     let change = response.map_err(|status| explain(&status))?.into_inner();

@@ -23,7 +23,8 @@ pub(super) fn join(files: &[PackFile]) -> Vec<u8> {
 /// Splits a text at its headers. Without any, it is `entities.yaml`.
 pub(super) fn split(text: &[u8]) -> Vec<PackFile> {
     let file = |path: &str| PackFile { path: path.to_owned(), content: Vec::new() };
-    let (mut files, mut current) = (Vec::new(), file("entities.yaml"));
+    let mut files = Vec::new();
+    let mut current = file("entities.yaml");
     let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
     for line in text.split_inclusive(|byte| *byte == b'\n') {
         let header = std::str::from_utf8(line).unwrap_or_default().trim_end();

@@ -23,7 +23,8 @@ pub(crate) fn json(change: &DefinitionChange) -> Value {
 
 /// Prints a plan, with a row for each definition that differs from that of the pinned version.
 pub(super) fn show_planned(ctx: &Context, planned: &PlanPackResponse) -> Result<(), Error> {
-    let (mut rows, mut notices) = (Vec::new(), planned.notices.clone());
+    let mut rows = Vec::new();
+    let mut notices = planned.notices.clone();
     // The entities of a first version show that everything is new.
     let is_first = planned.pinned.is_empty() && !planned.plan.is_empty();
     for change in &planned.definitions {

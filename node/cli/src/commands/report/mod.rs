@@ -138,7 +138,8 @@ async fn definition(ctx: &Context, id: String) -> Result<(), Error> {
 async fn save(ctx: &Context, file: &Path, replace: bool) -> Result<(), Error> {
     let definition = std::fs::read_to_string(file)
         .map_err(|e| invalid(format!("cannot read {}: {e}", file.display())))?;
-    let (tenant, request_id) = (ctx.tenant(), request_id());
+    let tenant = ctx.tenant();
+    let request_id = request_id();
     let request =
         pb::SaveReportRequest { tenant, definition, replace, request_id, ..Default::default() };
     let saved = ctx.admin().await?.save_report(request).await.map_err(|s| explain(&s))?;
@@ -147,7 +148,8 @@ async fn save(ctx: &Context, file: &Path, replace: bool) -> Result<(), Error> {
 }
 
 async fn delete(ctx: &Context, id: String) -> Result<(), Error> {
-    let (tenant, request_id) = (ctx.tenant(), request_id());
+    let tenant = ctx.tenant();
+    let request_id = request_id();
     let request = pb::ReportRequest { tenant, id, request_id };
     let deleted = ctx.admin().await?.delete_report(request).await.map_err(|s| explain(&s))?;
     let deleted = deleted.into_inner();

@@ -23,7 +23,8 @@ impl Axis {
         let least = ((high - low) / 5.0).max(if is_whole { 1.0 } else { 1e-300 });
         let power = 10_f64.powf(least.log10().floor());
         let step = power * [1.0, 2.0, 5.0].into_iter().find(|n| n * power >= least).unwrap_or(10.0);
-        let (first, last) = ((low / step).floor(), (high / step).ceil());
+        let first = (low / step).floor();
+        let last = (high / step).ceil();
         let largest = first.abs().max(last.abs()) * step;
         let ticks = (0..8_u8).map(|n| first + f64::from(n)).take_while(|n| *n <= last);
         let ticks = ticks.map(|n| (n * step, label(n * step, step, largest))).collect();

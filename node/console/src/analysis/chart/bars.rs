@@ -66,7 +66,9 @@ impl Bars {
             Style::Plain if legend.len() > 1 => (14, 12),
             _ => (20, 10),
         };
-        let (count, mut height, mut placed) = (bars.len(), 0_usize, Vec::new());
+        let count = bars.len();
+        let mut height = 0_usize;
+        let mut placed = Vec::new();
         for (at, mut bar) in bars.into_iter().enumerate() {
             let (from, to) = match style {
                 Style::Funnel => (50.0 - bar.to / widest * 50.0, 50.0 + bar.to / widest * 50.0),

@@ -73,10 +73,14 @@ impl Columns {
         let spans = |column: &Column| stacked(column.segments.iter().map(|part| part.amount));
         let axis = Axis::numbers(columns.iter().flat_map(spans).flatten().chain([0.0]));
         let place = 100.0 / columns.len().max(1) as f64;
-        let (width, stride) = (MAX_WIDTH.min(place * FILL), columns.len().div_ceil(MAX_LABELS));
-        let (mut labels, mut stacks, mut last_group) = (Vec::new(), Vec::new(), String::new());
+        let width = MAX_WIDTH.min(place * FILL);
+        let stride = columns.len().div_ceil(MAX_LABELS);
+        let mut labels = Vec::new();
+        let mut stacks = Vec::new();
+        let mut last_group = String::new();
         for (at, column) in columns.into_iter().enumerate() {
-            let (middle, spans) = ((at as f64 + 0.5) * place, spans(&column));
+            let middle = (at as f64 + 0.5) * place;
+            let spans = spans(&column);
             if at.is_multiple_of(stride) {
                 let group = if column.group == last_group { "" } else { column.group.as_str() };
                 labels.push(Label {

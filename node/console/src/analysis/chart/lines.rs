@@ -74,11 +74,14 @@ fn line(mut points: Vec<Point>, across: &Axis, up: &Axis, is_filled: bool) -> Li
     points.sort_by(|a, b| a.x.total_cmp(&b.x));
     // Several values at one position have no order in which to connect them.
     let is_connected = points.windows(2).all(|pair| pair[0].x < pair[1].x);
-    let (mut path, mut dots, mut is_drawing) = (String::new(), Vec::new(), false);
+    let mut path = String::new();
+    let mut dots = Vec::new();
+    let mut is_drawing = false;
     let mut corners = Vec::new();
     for point in points {
         if let Some(y) = point.y {
-            let (x, y) = (across.percent(point.x), 100.0 - up.percent(y));
+            let x = across.percent(point.x);
+            let y = 100.0 - up.percent(y);
             if !is_drawing {
                 path.push_str(&format!("M{x:.2} {y:.2}"));
             }

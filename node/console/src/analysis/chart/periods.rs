@@ -33,7 +33,8 @@ pub(crate) fn all_periods(column: &str, days: &[NaiveDate], most: usize) -> Opti
     let grain = Grain::by_name(column).unwrap_or_else(|| {
         if days.iter().all(|day| day.day() == 1) { Grain::Month } else { Grain::Day }
     });
-    let (first, last) = (Period::starting(grain, *days.iter().min()?), *days.iter().max()?);
+    let first = Period::starting(grain, *days.iter().min()?);
+    let last = *days.iter().max()?;
     let starts = (0..).map(|steps| first.shifted(steps).start());
     let all = Vec::from_iter(starts.take(most + 1).take_while(|day| *day <= last));
     let is_complete = all.len() <= most && days.iter().all(|day| all.binary_search(day).is_ok());

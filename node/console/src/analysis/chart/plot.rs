@@ -44,7 +44,8 @@ impl Dressing {
         let formatted = self.looks.get(column).zip(value).map(|(look, value)| look.show(value));
         match formatted.as_deref().or(value) {
             None => {
-                let (passport, name) = (&result.passport, result.schema.field(column).name());
+                let passport = &result.passport;
+                let name = result.schema.field(column).name();
                 let labelled =
                     self.looks.get(column).map(|look| look.missing(passport.is_masked(name)));
                 labelled.unwrap_or(passport.null_text(name)).to_owned()
@@ -225,7 +226,8 @@ fn series<'a>(
                     names.push(row[1].as_deref());
                 }
             }
-            let (x, text) = (row[0].as_deref(), row[*at].as_deref());
+            let x = row[0].as_deref();
+            let text = row[*at].as_deref();
             values.push(Value {
                 x,
                 label: dressing.show(result, 0, x),

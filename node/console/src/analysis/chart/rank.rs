@@ -84,9 +84,11 @@ pub(super) fn omit(rows: &[Row], rankings: &[Option<Ranking>]) -> Vec<Row> {
 
 /// Adds up the rows that have the same keys once the others are combined. Each key has one ranking.
 pub(super) fn fold(rows: &[Row], rankings: &[Option<Ranking>], numbers: &[usize]) -> Vec<Row> {
-    let (mut folded, mut seen) = (BTreeMap::<Vec<usize>, Row>::new(), HashMap::new());
+    let mut folded = BTreeMap::<Vec<usize>, Row>::new();
+    let mut seen = HashMap::new();
     for row in rows {
-        let (mut place, mut keys) = (Vec::new(), vec![None; row.len()]);
+        let mut place = Vec::new();
+        let mut keys = vec![None; row.len()];
         for (at, ranking) in rankings.iter().enumerate() {
             let next = seen.len();
             let position = match ranking {

@@ -17,8 +17,11 @@ impl Spark {
         let known = || values.iter().flatten().copied();
         known().nth(1)?;
         // The scale includes zero, so that a small change looks small.
-        let (low, high) = (known().fold(0.0, f64::min), known().fold(0.0, f64::max));
-        let (mut path, mut corners, mut is_drawing) = (String::new(), Vec::new(), false);
+        let low = known().fold(0.0, f64::min);
+        let high = known().fold(0.0, f64::max);
+        let mut path = String::new();
+        let mut corners = Vec::new();
+        let mut is_drawing = false;
         for (at, value) in values.iter().enumerate() {
             if let Some(value) = value {
                 let x = at as f64 * 100.0 / (values.len() - 1) as f64;

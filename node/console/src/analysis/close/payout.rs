@@ -29,7 +29,8 @@ struct Payout {
 
 async fn invoices(cx: &Context, sql: &str) -> Result<(Grid, ResultSet)> {
     let mut result = select(cx, sql, MAX_ROWS).await?;
-    let (fields, mut looks) = (result.schema.fields().clone(), Vec::new());
+    let fields = result.schema.fields().clone();
+    let mut looks = Vec::new();
     for (at, field) in fields.iter().enumerate().take(fields.len().saturating_sub(GRAIN.len())) {
         if !result.passport.is_masked(field.name()) {
             for row in &mut result.rows {
@@ -65,7 +66,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     let money = |column: &str| format!("{} {}", look.show(&text(column)), text("currency"));
     let verdict = match text("status").as_str() {
         "failed" => {
-            let (amount, day) = (money("amount"), text("failed_on"));
+            let amount = money("amount");
+            let day = text("failed_on");
             ("warn", format!("This payout of {amount} failed on {day}, so it paid no invoice."))
         }
         "missing" => ("bad", "The feed has these lines, but not their payout.".to_owned()),
@@ -79,7 +81,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         GRAIN.join(", ")
     );
     let (invoices, error) = in_place(invoices(&cx, &sql).await)?;
-    let (day, reference) = (text("day"), found.get(row, "bank_trace_id").unwrap_or(cx.param("id")));
+    let day = text("day");
+    let reference = found.get(row, "bank_trace_id").unwrap_or(cx.param("id"));
     let facts = vec![
         ("Day", day.clone()),
         ("Received", money("received")),

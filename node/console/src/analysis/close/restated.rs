@@ -22,7 +22,8 @@ struct Restatement {
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
-    let (month, metric) = (cx.param("month"), cx.param("metric"));
+    let month = cx.param("month");
+    let metric = cx.param("metric");
     let name = name_of(month)?;
     let closing = closings(&cx, month).await?.pop().unwrap_or_default();
     let figure = closing.figures.iter().find(|figure| figure.metric == metric);
@@ -97,7 +98,8 @@ fn changed_row(look: &Look, row: &pb::MetricRowChange) -> Line {
     let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let link = |record: &pb::MetricSourceRecord| {
         let table = format!("silver.{}", record.table.trim_start_matches("silver."));
-        let (key, scope) = (record.key.as_str(), record.scope.as_str());
+        let key = record.key.as_str();
+        let scope = record.scope.as_str();
         let href = url("/explain", &[("table", table.as_str()), ("key", key), ("scope", scope)]);
         Link { text: record.key.clone(), href }
     };

@@ -90,7 +90,8 @@ struct List<'a> {
 }
 
 pub(super) async fn show(cx: &Context, directory: Directory) -> Result<Response> {
-    let (mut customers, mut parts) = (directory.customers, Parts::default());
+    let mut customers = directory.customers;
+    let mut parts = Parts::default();
     if directory.is_truncated {
         let note = "Only the first customers by name are sorted. Enter a name to find another.";
         parts.notes.push(note.to_owned());
@@ -171,7 +172,8 @@ fn sort(customers: &mut [Customer], by: Option<&Column>, descends: bool) {
 
 /// Reads the figures whose metrics the user may group by customer.
 async fn columns(cx: &Context, parts: &mut Parts) -> Result<Vec<Column>> {
-    let (defined, mut columns) = (catalog::metrics(cx).await?.metrics, Vec::new());
+    let defined = catalog::metrics(cx).await?.metrics;
+    let mut columns = Vec::new();
     for figure in &FIGURES {
         if defined.iter().all(|own| format!("{}.{}", own.model, own.name) != figure.metric) {
             continue;

@@ -37,7 +37,8 @@ struct Kind {
 
 /// Returns up to `limit` matches of each kind. A masked value matches nothing.
 pub(crate) async fn lookup(cx: &Context, text: &str, limit: usize) -> Result<Matches> {
-    let (tables, mut kinds) = (readable(cx).await?, Vec::new());
+    let tables = readable(cx).await?;
+    let mut kinds = Vec::new();
     kinds.extend(Directory::table(&tables).map(|table| Kind {
         label: "Customer",
         icon: "building",

@@ -62,8 +62,8 @@ struct Overview {
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
     cx.flight()?;
-    let (tables, chosen) =
-        (readable(&cx).await?, DIMENSIONS.into_iter().find(|name| !cx.param(name).is_empty()));
+    let tables = readable(&cx).await?;
+    let chosen = DIMENSIONS.into_iter().find(|name| !cx.param(name).is_empty());
     let condition = match chosen {
         Some(name) => any_of(name, [cx.param(name)]),
         None => containing(&DIMENSIONS, cx.param("q")),
@@ -134,7 +134,8 @@ impl Overview {
             let ask =
                 bind(cx, Question::of([metric]).only(DIMENSIONS[0], Some(&self.id)).during(range))
                     .await?;
-            let (look, result) = (Look::of(&ask, &ask.metrics[0].name), answer(cx, &ask).await);
+            let look = Look::of(&ask, &ask.metrics[0].name);
+            let result = answer(cx, &ask).await;
             let Some(result) = self.parts.admit(&look.label, result)? else { continue };
             let value = result.rows.first().and_then(|row| row[0].as_deref());
             let parts = result.passport.omissions.iter().find_map(|own| own.total.clone());

@@ -10,10 +10,8 @@ use crate::web::{Context, Result};
 
 /// Returns the qualified names of the stored tables that the user may read.
 pub(super) async fn readable(cx: &Context) -> Result<BTreeSet<String>> {
-    let (gold, silver) = (
-        catalog::tables(cx, pb::Layer::Gold).await?,
-        catalog::tables(cx, pb::Layer::Silver).await?,
-    );
+    let gold = catalog::tables(cx, pb::Layer::Gold).await?;
+    let silver = catalog::tables(cx, pb::Layer::Silver).await?;
     Ok(gold.iter().chain(&silver).map(qualified).collect())
 }
 

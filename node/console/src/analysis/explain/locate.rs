@@ -42,7 +42,9 @@ pub(super) async fn request(
 
 /// Returns the row with the exact values, or else the only one that differs by rounding.
 async fn find(mut query: Query, [exact, rounded]: [u64; 2]) -> Result<Option<RecordBatch>> {
-    let (mut similar, mut candidates, mut scanned) = (None, 0, 0);
+    let mut similar = None;
+    let mut candidates = 0;
+    let mut scanned = 0;
     while scanned < MAX_SCANNED {
         let Some(batch) = query.batches.try_next().await? else { break };
         scanned += batch.num_rows();
@@ -58,7 +60,8 @@ async fn find(mut query: Query, [exact, rounded]: [u64; 2]) -> Result<Option<Rec
                 return Ok(Some(batch.slice(at, 1)));
             }
             if found[1] == rounded {
-                (similar, candidates) = (Some(batch.slice(at, 1)), candidates + 1);
+                similar = Some(batch.slice(at, 1));
+                candidates = candidates + 1;
             }
         }
     }

@@ -102,7 +102,8 @@ pub(super) async fn stored(cx: Context) -> Result<Response> {
         Err(status) => return choose_scope(&cx, status.into()).await,
     };
     let mut body = explanation(&cx, &found);
-    (body.table, body.key) = (Some(link(&found.table)), request.key.join(", "));
+    body.table = Some(link(&found.table));
+    body.key = request.key.join(", ");
     if !found.question.is_empty() {
         body.key.clone_from(&found.question);
     }
@@ -137,7 +138,8 @@ pub(super) async fn stored(cx: Context) -> Result<Response> {
 
 /// Lists the scopes of a key if it has several, and otherwise returns the error.
 async fn choose_scope(cx: &Context, error: Error) -> Result<Response> {
-    let (table, key) = (cx.param("table"), cx.param("key"));
+    let table = cx.param("table");
+    let key = cx.param("key");
     if error.code != tonic::Code::InvalidArgument || !table.starts_with("silver.") {
         return Err(error);
     }

@@ -34,7 +34,8 @@ pub(super) fn pieces(payload: &[u8], format: &str, paths: &[String]) -> Vec<Piec
         marks.extend(chosen.into_iter().flatten().cloned());
     }
     marks.sort_by_key(|mark| mark.start);
-    let (mut pieces, mut end) = (Vec::new(), 0);
+    let mut pieces = Vec::new();
+    let mut end = 0;
     for mark in marks {
         if mark.start >= end {
             pieces.push(Piece { text: printable(&payload[end..mark.start]), is_marked: false });
@@ -53,7 +54,8 @@ pub(super) fn header(format: &str) -> String {
 
 /// Parses paths that are separated by `|`.
 fn alternatives(path: &str) -> Option<Vec<Vec<Step>>> {
-    let (mut all, mut steps) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
+    let mut steps = Vec::new();
     let mut rest = path.trim().strip_prefix('$')?;
     while !rest.is_empty() {
         if let Some(next) = rest.trim_start().strip_prefix('|') {
@@ -138,7 +140,9 @@ impl Csv {
 
     fn select(&self, line: &[u8], steps: &[Step]) -> Option<Range<usize>> {
         let Step::Field(name) = steps.first()? else { return None };
-        let (mut cells, mut start, mut is_quoted) = (Vec::new(), 0, false);
+        let mut cells = Vec::new();
+        let mut start = 0;
+        let mut is_quoted = false;
         let mut bytes = line.iter().copied().enumerate();
         while let Some((at, byte)) = bytes.next() {
             if byte == b'\\' && is_quoted && self.has_escapes {

@@ -63,7 +63,8 @@ pub(super) async fn show(cx: &Context) -> Result<Response> {
         ..Default::default()
     };
     let found = cx.admin().get_metric(request).await?.into_inner();
-    let (metric, model) = (found.metric.unwrap_or_default(), found.model.unwrap_or_default());
+    let metric = found.metric.unwrap_or_default();
+    let model = found.model.unwrap_or_default();
     let mut question = of_page(cx)?;
     if cx.param("by").is_empty() && cx.param("split").is_empty() && !metric.default_by.is_empty() {
         question.by.clone_from(&metric.default_by);
@@ -103,7 +104,8 @@ pub(super) async fn show(cx: &Context) -> Result<Response> {
 async fn values(cx: &Context, ask: &Bound) -> Result<Values> {
     let mut result = answer(cx, ask).await?;
     let keys = &ask.question.by;
-    let (mut plots, fits) = (Vec::new(), Pivot::fits(ask, &result));
+    let mut plots = Vec::new();
+    let fits = Pivot::fits(ask, &result);
     let is_drawn = (1..=2).contains(&keys.len()) && !(fits && Pivot::is_shaded(&result));
     if is_drawn && !result.rows.is_empty() {
         for (at, metric) in ask.metrics.iter().enumerate().take(MAX_CHARTS) {
@@ -117,7 +119,8 @@ async fn values(cx: &Context, ask: &Bound) -> Result<Values> {
         result.shorten();
         (list(ask, &result)?.render()?, if fits { ask.question.address() } else { String::new() })
     };
-    let (is_truncated, passport) = (result.is_truncated, result.passport);
+    let is_truncated = result.is_truncated;
+    let passport = result.passport;
     Ok(Values { plots, table, pivot_href, passport, is_truncated })
 }
 
@@ -137,7 +140,8 @@ fn list(ask: &Bound, result: &ResultSet) -> Result<Grid> {
 /// Draws the metric at a position.
 pub(super) async fn chart(cx: &Context, ask: &Bound, all: &ResultSet, at: usize) -> Result<Plot> {
     let by = &ask.question.by;
-    let (keys, metric) = (by.len(), &ask.metrics[at]);
+    let keys = by.len();
+    let metric = &ask.metrics[at];
     let columns: Vec<usize> = (0..keys).chain([keys + at]).collect();
     let mut rows: Vec<Row> =
         all.rows.iter().map(|row| columns.iter().map(|at| row[*at].clone()).collect()).collect();
@@ -193,7 +197,8 @@ async fn with_others(
     metric: &Measure,
     ranked: &[Option<Ranking>],
 ) -> Result<Vec<Row>> {
-    let (mut keys, mut order) = (Vec::new(), Vec::new());
+    let mut keys = Vec::new();
+    let mut order = Vec::new();
     for (name, ranking) in ask.question.by.iter().zip(ranked) {
         keys.push(ranking.as_ref().map_or_else(|| quote::identifier(name), |r| position(name, r)));
         order.push(if ranking.is_some() { keys.len().to_string() } else { ask.order(name) });

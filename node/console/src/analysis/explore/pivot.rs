@@ -80,13 +80,15 @@ impl Pivot {
 
     /// Lays out an answer that [fits](Self::fits), and gives it the notices about its totals.
     pub async fn of(cx: &Context, ask: &Bound, answer: &mut ResultSet) -> Result<Self> {
-        let (by, metric) = (&ask.question.by, &ask.metrics[0].name);
+        let by = &ask.question.by;
+        let metric = &ask.metrics[0].name;
         let notices = &mut answer.passport.notices;
         let down = margin(cx, ask, &by[..1], notices).await?;
         let across = margin(cx, ask, &by[1..], notices).await?;
         let total = margin(cx, ask, &[], notices).await?;
         let answer = &*answer;
-        let (down, across) = (groups(&down, answer, 0), groups(&across, answer, 1));
+        let down = groups(&down, answer, 0);
+        let across = groups(&across, answer, 1);
         let is_partial = down.len() > MAX_ROWS || across.len() > MAX_COLUMNS;
         let across = &across[..across.len().min(MAX_COLUMNS)];
         let looks = [&by[0], &by[1], metric].map(|name| Look::of(ask, name));

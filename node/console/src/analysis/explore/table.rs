@@ -25,10 +25,11 @@ pub(super) async fn other_times(
     of: TableModelName<'_>,
 ) -> Result<Vec<Link>> {
     let sql = format!("SELECT * FROM {}", relation(&format!("{}.{}", of.schema, of.table)));
-    let (schema, mut links) = (Query::plan(cx.flight()?, &sql).await?.schema, Vec::new());
+    let schema = Query::plan(cx.flight()?, &sql).await?.schema;
+    let mut links = Vec::new();
     for field in schema.fields() {
-        let (name, is_time) =
-            (field.name(), matches!(field.data_type(), DataType::Date32 | DataType::Timestamp(..)));
+        let name = field.name();
+        let is_time = matches!(field.data_type(), DataType::Date32 | DataType::Timestamp(..));
         if is_time && ask.allows(name) && ask.outline.time.as_ref() != Some(name) {
             let metrics = ask
                 .metrics
@@ -42,7 +43,8 @@ pub(super) async fn other_times(
 }
 
 pub(crate) async fn save(cx: Context, form: Form) -> Result<Response> {
-    let (address, label) = (form.get("address").to_owned(), form.get("label").to_owned());
+    let address = form.get("address").to_owned();
+    let label = form.get("label").to_owned();
     let request =
         pb::SaveMetricRequest { tenant: cx.tenant(), address, label, ..Default::default() };
     let metrics = vec![cx.admin().save_metric(request).await?.into_inner().metric];

@@ -90,12 +90,14 @@ pub(super) fn layout(focus: &str, edges: &Edges) -> Layout {
         }
     }
     for (from, to) in edges {
-        let (first, last) = (ranks[from.as_str()], ranks[to.as_str()]);
+        let first = ranks[from.as_str()];
+        let last = ranks[to.as_str()];
         let mut y = middles[&(first, from.as_str())];
         let mut path = format!("M{} {y}", left(first) + WIDTH);
         for at in first + 1..=last {
             let next = middles[&(at, if at == last { to.as_str() } else { from.as_str() })];
-            let (x, bend) = (left(at), left(at) - COLUMN_GAP / 2);
+            let x = left(at);
+            let bend = left(at) - COLUMN_GAP / 2;
             path.push_str(&format!(
                 "H{}C{bend} {y} {bend} {next} {} {next}H{x}",
                 x - COLUMN_GAP,

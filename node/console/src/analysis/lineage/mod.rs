@@ -71,7 +71,8 @@ impl Graph {
             {
                 continue;
             }
-            let (name, mart) = (qualified(&table), catalog::mart_of(&table, &marts));
+            let name = qualified(&table);
+            let mart = catalog::mart_of(&table, &marts);
             let rows = fmt::plural(mart.map_or(table.rows, |mart| mart.rows), "row");
             let is_stale = mart.is_some_and(|mart| mart.stale);
             graph.add(&name, &if is_stale { format!("{rows} · rebuild due") } else { rows });
@@ -202,7 +203,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     if !body.focus.is_empty() {
         let depth = cx.param("depth").parse::<usize>().unwrap_or(1).clamp(1, MAX_DEPTH);
         let node = graph.add(&body.focus, "");
-        (node.is_focus, node.href) = (true, body.href.clone());
+        node.is_focus = true;
+        node.href = body.href.clone();
         body.tables = choices(graph.nodes.keys(), &body.focus);
         body.depths = choices((1..=MAX_DEPTH).map(|n| n.to_string()), &depth.to_string());
         let mut drawn = follow(&cx, &mut graph, &mut body, true, depth).await?;
@@ -223,8 +225,10 @@ async fn follow(
     is_up: bool,
     depth: usize,
 ) -> Result<Edges> {
-    let (mut drawn, mut neighbours) = (Edges::new(), Vec::new());
-    let (mut level, mut seen) = (vec![body.focus.clone()], BTreeSet::from([body.focus.clone()]));
+    let mut drawn = Edges::new();
+    let mut neighbours = Vec::new();
+    let mut level = vec![body.focus.clone()];
+    let mut seen = BTreeSet::from([body.focus.clone()]);
     for _ in 0..depth {
         for name in std::mem::take(&mut level) {
             if is_up && name.starts_with("silver.") && graph.add_connectors(cx, &name).await? {

@@ -115,7 +115,8 @@ struct Painter<'a> {
 
 impl Painter<'_> {
     fn card(&self, done: &Done) -> Card {
-        let (block, is_figure) = (&done.task.block, done.task.block.show == Show::Figure);
+        let block = &done.task.block;
+        let is_figure = done.task.block.show == Show::Figure;
         let is_wide = matches!(block.show, Show::List | Show::Grid | Show::Budget);
         let is_wide = block.width.map_or(is_wide, |width| width == Width::Full);
         let mut card = Card {
@@ -252,7 +253,8 @@ impl Painter<'_> {
 /// Renders the blocks that the reader may see, with their warnings.
 pub(super) fn render(answers: &Answers<'_>, done: &[Done], place: Place) -> Result<String> {
     let painter = Painter { answers, cx: answers.cx, calendar: &answers.calendar, place };
-    let (mut sections, mut withheld) = (Vec::<Section>::new(), 0);
+    let mut sections = Vec::<Section>::new();
+    let mut withheld = 0;
     for done in done {
         if matches!(done.outcome, Outcome::Withheld) {
             withheld += 1;

@@ -108,7 +108,8 @@ pub(super) fn grid(block: &Block, answer: &Answer) -> Result<Plot> {
     for line in &matrix.lines {
         let mut cells = Vec::new();
         for (text, series) in line.cells.iter().zip(&matrix.series) {
-            let (column, value) = (series.column, text.as_deref());
+            let column = series.column;
+            let value = text.as_deref();
             cells.push(value.zip(value.and_then(number)).map_or_else(
                 Cell::default,
                 |(text, amount)| {

@@ -28,7 +28,8 @@ fn plain(html: String) -> Plot {
 }
 
 pub(super) fn lines(answer: &Answer) -> Result<Plot> {
-    let (mut columns, first) = (answer.keys(), answer.first_value()?);
+    let mut columns = answer.keys();
+    let first = answer.first_value()?;
     let keys = columns.len();
     columns.extend(if keys > 1 { vec![first] } else { answer.values() });
     let cells = |row: &Row| -> Row {
@@ -86,7 +87,8 @@ fn legend(matrix: &Matrix<'_>) -> Vec<String> {
 
 /// Returns the parts of a stack that are not zero.
 fn segments(matrix: &Matrix<'_>, line: &Line<'_>) -> Vec<Segment> {
-    let (label, mut all) = (matrix.axis.show(line.key), Vec::new());
+    let label = matrix.axis.show(line.key);
+    let mut all = Vec::new();
     for (at, amount) in line.amounts().enumerate().filter(|(_, amount)| *amount != 0.0) {
         let series = &matrix.series[at];
         let value = series.column.show(line.cells[at].as_deref());
@@ -114,8 +116,8 @@ fn over_time(block: &Block, matrix: &Matrix<'_>, period: Option<Period>) -> Resu
     let mut keys = Vec::from_iter(periods.iter().map(|day| Some(day.to_string())));
     keys.extend(matrix.lines.iter().any(|line| line.key.is_none()).then_some(None));
     let column = |key: &Option<String>| {
-        let (text, year) =
-            (matrix.axis.show(key.as_deref()), key.as_deref().and_then(|day| day.get(..4)));
+        let text = matrix.axis.show(key.as_deref());
+        let year = key.as_deref().and_then(|day| day.get(..4));
         // The year has a line of its own, unless it is the whole label.
         let year =
             year.filter(|year| text.len() > year.len() && text.contains(year)).unwrap_or_default();
@@ -130,7 +132,8 @@ fn over_time(block: &Block, matrix: &Matrix<'_>, period: Option<Period>) -> Resu
             segments: line.map(|line| segments(matrix, line)).unwrap_or_default(),
         }
     };
-    let (columns, look) = (keys.iter().map(column).collect(), &matrix.series[0].column.look);
+    let columns = keys.iter().map(column).collect();
+    let look = &matrix.series[0].column.look;
     Ok(plain(Columns::new(block.title.clone(), legend(matrix), columns, look).render()?))
 }
 
@@ -145,7 +148,8 @@ fn stack(matrix: &Matrix<'_>, line: &Line<'_>) -> Vec<Bar> {
 }
 
 fn side_by_side(matrix: &Matrix<'_>, line: &Line<'_>) -> Vec<Bar> {
-    let (label, mut all) = (matrix.axis.show(line.key), Vec::new());
+    let label = matrix.axis.show(line.key);
+    let mut all = Vec::new();
     for (at, to) in line.amounts().enumerate().filter(|(at, _)| line.cells[*at].is_some()) {
         let series = &matrix.series[at];
         let exact = series.column.show(line.cells[at].as_deref());
@@ -218,7 +222,8 @@ fn steps(answer: &Answer) -> Result<Vec<Step<'_>>> {
         let title = format!("{label}: {}", column.text(row));
         Step { name, label, amount: column.number(row).unwrap_or_default(), column, title }
     }
-    let (rows, first) = (&answer.result.rows, answer.first_value()?);
+    let rows = &answer.result.rows;
+    let first = answer.first_value()?;
     match (&answer.keys()[..], &rows[..]) {
         ([], [row]) => Ok(answer
             .values()
@@ -244,7 +249,8 @@ fn href(answer: &Answer, step: &Step<'_>) -> String {
 }
 
 pub(super) fn waterfall(block: &Block, answer: &Answer) -> Result<Plot> {
-    let (mut bars, mut level) = (Vec::new(), 0.0);
+    let mut bars = Vec::new();
+    let mut level = 0.0;
     for step in steps(answer)? {
         let is_total = block.totals.iter().any(|name| name == step.name);
         let (from, class, sign) = match step.amount {
@@ -269,7 +275,8 @@ pub(super) fn waterfall(block: &Block, answer: &Answer) -> Result<Plot> {
 }
 
 pub(super) fn funnel(block: &Block, answer: &Answer) -> Result<Plot> {
-    let (steps, mut bars) = (steps(answer)?, Vec::new());
+    let steps = steps(answer)?;
+    let mut bars = Vec::new();
     if steps.iter().any(|step| step.amount < 0.0) {
         return Err(Error::invalid("a funnel cannot show a negative value"));
     }

@@ -94,7 +94,8 @@ fn periods(report: &Report, chosen: &Dates, grain: Grain, calendar: &Calendar) -
 
 /// Returns the query for the values of a dimension, and their look, if a block can filter by it.
 fn source(done: &Done, dimension: &str) -> Option<(String, Look)> {
-    let (block, answer): (&Block, _) = (&done.task.block, done.answer()?);
+    let block: &Block = &done.task.block;
+    let answer = done.answer()?;
     if let Some(ask) = &answer.query.bound {
         return Some((ask.values(dimension, "").ok()?, Look::of(ask, dimension)));
     }

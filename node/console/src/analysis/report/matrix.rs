@@ -59,7 +59,9 @@ fn groups<'a>(split: &'a Column, rows: &'a [Row], show: Show) -> Vec<Option<&'a 
 
 impl<'a> Matrix<'a> {
     pub fn of(block: &Block, answer: &'a Answer) -> Result<Self> {
-        let (rows, first, values) = (&answer.result.rows, answer.first_value()?, answer.values());
+        let rows = &answer.result.rows;
+        let first = answer.first_value()?;
+        let values = answer.values();
         let (axis, split) = match answer.keys()[..] {
             [axis] => (axis, None),
             [axis, split] => (axis, Some(split)),
@@ -81,7 +83,8 @@ impl<'a> Matrix<'a> {
         let places = |keys: &[Option<&'a str>]| -> HashMap<Option<&'a str>, usize> {
             keys.iter().copied().zip(0..).collect()
         };
-        let (down, across) = (places(&keys), places(&groups));
+        let down = places(&keys);
+        let across = places(&groups);
         let line = |key: Option<&'a str>| Line { key, cells: vec![None; series.len()] };
         let mut lines = Vec::from_iter(keys.into_iter().map(line));
         for row in rows {

@@ -65,7 +65,8 @@ impl Proposal {
 
     async fn of_rows(cx: &Context, params: &Params) -> Result<Self> {
         let mut block = Block { period: NONE.to_owned(), ..Block::default() };
-        let (table, text) = (params.get("table"), sql::text(params));
+        let table = params.get("table");
+        let text = sql::text(params);
         if table.is_empty() {
             let one = only_statement(&text).ok_or_else(|| {
                 Error::invalid("a report takes one query, without any SET statement before it")
@@ -73,7 +74,8 @@ impl Proposal {
             one.trim().clone_into(&mut block.sql);
         } else {
             block.title = clip(&fmt::label(table.rsplit('.').next().unwrap_or(table)), TITLE_CHARS);
-            (block.table, block.limit) = (relation(table), Some(TABLE_ROWS));
+            block.table = relation(table);
+            block.limit = Some(TABLE_ROWS);
         }
         let fields = forms::fields(cx, &block).await?;
         let name = |field: &Field| field.name().clone();
@@ -150,7 +152,8 @@ async fn append(cx: &Context, params: &Params, block: &Block) -> Result<pb::Repo
         let report = Report { title, blocks: vec![block.clone()], ..Report::default() };
         return store::save(cx, "", "", &report).await;
     }
-    let (mut old, mut attempt) = (store::get(cx, id).await?, 1);
+    let mut old = store::get(cx, id).await?;
+    let mut attempt = 1;
     loop {
         let mut report = Report::parse(&old.definition)?;
         report.blocks.push(block.clone());
@@ -162,6 +165,7 @@ async fn append(cx: &Context, params: &Params, block: &Block) -> Result<pb::Repo
         if latest.etag == old.etag {
             return Err(error);
         }
-        (old, attempt) = (latest, attempt + 1);
+        old = latest;
+        attempt = attempt + 1;
     }
 }

@@ -134,7 +134,8 @@ async fn act(
     fill(report, form)?;
     report.validate()?;
     let (action, at) = form.get("do").split_once('.').unwrap_or((form.get("do"), ""));
-    let (at, count) = (at.parse::<usize>().unwrap_or(usize::MAX), report.blocks.len());
+    let at = at.parse::<usize>().unwrap_or(usize::MAX);
+    let count = report.blocks.len();
     match action {
         "up" if (1..count).contains(&at) => report.blocks.swap(at - 1, at),
         "down" if at < count - 1 => report.blocks.swap(at, at + 1),
@@ -147,8 +148,8 @@ async fn act(
         "copy" => store::save_copy(cx, report.clone()).await.map(Some),
         "preview" => {
             // The stored report has the tenant's calendar.
-            let (stored, definition) =
-                (store::get(cx, cx.path("id")).await?, draft.definition.clone());
+            let stored = store::get(cx, cx.path("id")).await?;
+            let definition = draft.definition.clone();
             let unsaved = pb::Report { definition, gaps: Vec::new(), ..stored };
             draft.preview = Box::pin(blocks_html(cx, &unsaved)).await?;
             Ok(None)
@@ -160,8 +161,10 @@ async fn act(
 /// Copies the fields of the form into a report. A block keeps what the form has no field for.
 fn fill(report: &mut Report, form: &Params) -> Result<()> {
     let text = |name: &str| form.get(name).trim().to_owned();
-    (report.title, report.description) = (text("title"), text("description"));
-    (report.period, report.is_shared) = (text("period"), !text("shared").is_empty());
+    report.title = text("title");
+    report.description = text("description");
+    report.period = text("period");
+    report.is_shared = !text("shared").is_empty();
     let chosen = form.all("filter");
     report.filters.retain(|name| chosen.contains(&name.as_str()));
     for name in chosen {

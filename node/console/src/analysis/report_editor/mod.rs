@@ -90,7 +90,8 @@ async fn list(cx: Context) -> Result<Response> {
             (false, true) => (&mut shared, stored.owner),
             (false, false) => (&mut packed, String::new()),
         };
-        let (href, description) = (address(&stored.id), report.description);
+        let href = address(&stored.id);
+        let description = report.description;
         shelf.entries.push(Entry { title: stored.title, description, href, note });
     }
     cx.render(page("reports", "Reports"), &List { own, others: [shared, packed] })
@@ -126,7 +127,8 @@ pub(crate) async fn actions(cx: &Context, report: &pb::Report) -> Result<String>
 
 async fn copy(cx: Context) -> Result<Response> {
     let original = store::get(&cx, cx.path("id")).await?;
-    let (mut report, mut omitted) = (Report::parse(&original.definition)?, Vec::new());
+    let mut report = Report::parse(&original.definition)?;
+    let mut omitted = Vec::new();
     // A report is saved only if its owner can ask all of its questions.
     for (at, block) in std::mem::take(&mut report.blocks).into_iter().enumerate() {
         match original.gaps.iter().any(|gap| gap.block as usize == at) {

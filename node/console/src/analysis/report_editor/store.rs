@@ -49,7 +49,8 @@ pub(super) async fn save(cx: &Context, id: &str, etag: &str, new: &Report) -> Re
 
 /// Creates a private report that has an unused title, and no place in the menu or on Home.
 pub(super) async fn save_copy(cx: &Context, original: Report) -> Result<pb::Report> {
-    let (listed, stem) = (list(cx).await?, clip(&original.title, COPIED_TITLE_CHARS));
+    let listed = list(cx).await?;
+    let stem = clip(&original.title, COPIED_TITLE_CHARS);
     let mut copy = Report { position: None, is_shared: false, ..original };
     for number in 1.. {
         if listed.iter().all(|other| other.title != copy.title) {

@@ -25,7 +25,8 @@ fn flatten(batch: &RecordBatch, is_safe: bool) -> Result<RecordBatch, ArrowError
     let mut fields = Vec::new();
     let mut columns = Vec::new();
     for (field, column) in batch.schema().fields().iter().zip(batch.columns()) {
-        let (name, kind) = (escape(field.name().clone()), field.data_type());
+        let name = escape(field.name().clone());
+        let kind = field.data_type();
         if kind.is_nested() || is_safe && !kind.is_numeric() {
             let shown = ArrayFormatter::try_new(column.as_ref(), &options)?;
             let texts = (0..column.len()).map(|i| {

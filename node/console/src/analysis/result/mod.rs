@@ -114,7 +114,8 @@ pub(super) fn with_remedies<T>(cx: &Context, result: Result<T>) -> Result<(Optio
 /// Returns two hashes that identify a row when its query runs again, in any order. The second
 /// rounds floats, whose sums depend on the order of addition.
 pub(super) fn fingerprint(schema: &SchemaRef, row: &[Option<String>]) -> [u64; 2] {
-    let (mut exact, mut rounded) = (DefaultHasher::new(), DefaultHasher::new());
+    let mut exact = DefaultHasher::new();
+    let mut rounded = DefaultHasher::new();
     row.hash(&mut exact);
     for (field, value) in schema.fields().iter().zip(row) {
         let float = value.as_ref().filter(|_| field.data_type().is_floating());

@@ -147,8 +147,11 @@ fn split(sql: &str) -> Vec<Statement> {
         // The engine reports the syntax error.
         return vec![Statement { text: sql.to_owned(), ..Statement::default() }];
     };
-    let (mut all, mut current, mut is_blank) = (Vec::new(), Statement::default(), true);
-    let (mut chars, mut at) = (sql.chars(), Location::new(1, 1));
+    let mut all = Vec::new();
+    let mut current = Statement::default();
+    let mut is_blank = true;
+    let mut chars = sql.chars();
+    let mut at = Location::new(1, 1);
     let mut previous_end = Location::empty();
     for token in tokens {
         // Indentation and comments belong to the next statement, except on the previous one's line.
@@ -174,7 +177,8 @@ fn split(sql: &str) -> Vec<Statement> {
                 current.text.pop();
                 previous_end = at;
                 all.extend((!is_blank).then_some(current));
-                (current, is_blank) = (Statement::default(), true);
+                current = Statement::default();
+                is_blank = true;
             }
             Token::Word(word) if current.words.len() < 2 => {
                 current.words.push(word.value.to_lowercase());

@@ -153,7 +153,8 @@ impl<'a> Pass<'a> {
 
     /// Reads all files. Returns a greater depth if this one does not determine the table.
     async fn run(&mut self, depth: Depth) -> Result<Option<Depth>, Error> {
-        let (mut has_columns, mut projection) = (false, None);
+        let mut has_columns = false;
+        let mut projection = None;
         for (file, input) in self.inputs.iter().enumerate() {
             let before = self.records;
             let mut records = Records::open(input, depth != Depth::Records).await?;
@@ -185,9 +186,11 @@ impl<'a> Pass<'a> {
     async fn take_file(&mut self, file: usize, records: &mut Records<'_>) -> Result<(), Error> {
         let lake = self.inputs[file].lake.as_ref();
         let mut examiner = lake.map(|lake| Examiner::new(&lake.services, lake.tenant));
-        let (mut start, before) = (None, self.found.inference.records());
+        let mut start = None;
+        let before = self.found.inference.records();
         while let Some(batch) = records.next().await? {
-            let (mut begun, count) = (Instant::now(), batch.records());
+            let mut begun = Instant::now();
+            let count = batch.records();
             let mut batch = self.spellings.unify(batch);
             // The strings of a correction are typed into a form, so they declare no type.
             if self.inputs[file].corrected().is_some() && batch.format == PayloadFormat::Json {
@@ -291,7 +294,8 @@ impl<'a> Pass<'a> {
         if self.inputs.len() > 1 || self.load.replaces || rest.has_nanoseconds() {
             return None;
         }
-        let (fields, key) = (self.table().fields, &self.found.key);
+        let fields = self.table().fields;
+        let key = &self.found.key;
         let is_settled = self.relevant_values() == Relevant::None;
         let version = version(self.name, &fields).filter(|_| !key.is_empty());
         is_settled.then(|| key.iter().copied().chain(version).collect())
@@ -305,7 +309,8 @@ impl<'a> Pass<'a> {
 
     /// Returns whether the key is unique and every row has a value in these columns.
     fn holds(&self, columns: &[usize]) -> bool {
-        let (table, Evidence { repeated, complete, .. }) = (self.table(), self.found.evidence);
+        let table = self.table();
+        let Evidence { repeated, complete, .. } = self.found.evidence;
         let is_complete = |at: &usize| table.fields[*at].nulls == 0 && complete == table.records;
         repeated == 0 && columns.iter().all(is_complete)
     }

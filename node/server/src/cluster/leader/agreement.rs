@@ -44,7 +44,8 @@ pub fn compare_catalogs(heard: &HashMap<u64, Beat>, voters: &BTreeSet<u64>, me: 
         heard.iter().filter(same).map(|(id, _)| *id).collect()
     };
     let is_majority = |nodes: &BTreeSet<u64>| 2 * nodes.intersection(voters).count() > voters.len();
-    let (mut agreeing, differing) = (with(true), with(false));
+    let mut agreeing = with(true);
+    let differing = with(false);
     agreeing.insert(me);
     if differing.is_empty() {
         Verdict::Consistent
@@ -126,7 +127,8 @@ impl Agreement {
 
 async fn clocks(services: &Services, heard: &HashMap<u64, Beat>) -> Result<(), Error> {
     for (id, beat) in heard {
-        let (ahead, subject) = (beat.clock_ahead, format!("node {id}"));
+        let ahead = beat.clock_ahead;
+        let subject = format!("node {id}");
         let condition = (services.cluster.system_tenant, CLOCK_DIFFERS.to_owned(), subject);
         let is_raised =
             services.catalog.view().get::<Conditions>(&condition).map_err(Error::from)?.is_some();

@@ -48,7 +48,8 @@ mod tests {
             moves: (0..count).map(|n| (UnitId::Shard(ShardId(n)), NodeId(1))).collect(),
             ..Solution::default()
         };
-        let (mut damping, start) = (Damping::default(), Instant::now());
+        let mut damping = Damping::default();
+        let start = Instant::now();
         for (second, balanced, required, expected) in [
             (0, 3, 1, 1),
             (9, 2, 0, 0),

@@ -13,7 +13,8 @@ const SUBJECT: &str = "cluster key";
 
 /// Raises or ends the alert if the leader's warning has changed.
 pub(super) async fn report(services: &Services, health: &Health) -> Result<(), Error> {
-    let (catalog, tenant) = (&services.catalog, services.cluster.system_tenant);
+    let catalog = &services.catalog;
+    let tenant = services.cluster.system_tenant;
     let condition = (tenant, KEY_NOT_EXPORTED.to_owned(), SUBJECT.to_owned());
     let is_raised = catalog.view().get::<Conditions>(&condition)?.is_some();
     let command = Command::RaiseAlert(match (health.key_warning(services), is_raised) {

@@ -44,7 +44,8 @@ const BATCH: usize = 2_000;
 /// Reconciles the cluster whenever this node is the leader, until shutdown.
 #[boxed]
 pub async fn watch(services: Arc<Services>, links: Links, stop: CancellationToken) {
-    let (members, beats) = (&links.members, &links.beats);
+    let members = &links.members;
+    let beats = &links.beats;
     let mut changed = services.catalog.store().subscribe();
     let mut duties = Duties::default();
     loop {
@@ -145,7 +146,8 @@ impl Duties {
         let solution = self.place(nodes, heard, &self.begun_batches(view)?, now);
         self.publish_unplaced(&solution);
         let assign = |moves: &[(UnitId, NodeId)]| {
-            let (mut shards, mut buckets) = (Vec::new(), Vec::new());
+            let mut shards = Vec::new();
+            let mut buckets = Vec::new();
             for (unit, node) in moves {
                 match unit {
                     UnitId::Shard(shard) => shards.push((*shard, *node)),
@@ -226,7 +228,8 @@ async fn oversee_once(
     links: &Links,
     duties: &mut Duties,
 ) -> std::result::Result<(), Error> {
-    let (members, heard) = (&links.members, links.beats.all());
+    let members = &links.members;
+    let heard = links.beats.all();
     let (all, nodes) = {
         let view = services.catalog.view();
         let all = view.all::<Nodes>().map_err(Error::from)?;
@@ -283,7 +286,8 @@ async fn membership(
     heard: &HashMap<u64, Beat>,
     selection: Selection,
 ) -> std::result::Result<(), Error> {
-    let (members, me) = (&links.members, selection.leader);
+    let members = &links.members;
+    let me = selection.leader;
     let mut roll = members.roll();
     roll.behind.retain(|id, _| heard.get(id).is_some_and(is_running));
     let left = |id: &u64| all.iter().any(|n| n.id.0 == *id && n.state == NodeState::Left);

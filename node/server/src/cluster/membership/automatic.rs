@@ -60,8 +60,9 @@ pub async fn prepare(config: &mut Config, address: &str, is_empty: bool) -> Resu
     if config.issues_certificate() {
         let files = ca::issue_from_seed(&seed, &data.join("auto-tls"), config.node.id)?;
         let cluster = &mut config.cluster;
-        (cluster.cert, cluster.key, cluster.ca) =
-            (Some(files.cert), Some(files.key), Some(files.ca));
+        cluster.cert = Some(files.cert);
+        cluster.key = Some(files.key);
+        cluster.ca = Some(files.ca);
     }
     Ok(())
 }
@@ -115,7 +116,8 @@ async fn wait_for_members(store: &Store, own: &str) -> Result<Vec<String>, Error
 
 /// While this node leads, keeps the addresses in the lake current and removes dead nodes.
 pub async fn maintain(services: Arc<Services>, members: Members, after: Duration) {
-    let (mut published, seldom) = (String::new(), LogThrottle::new(LOG_INTERVAL));
+    let mut published = String::new();
+    let seldom = LogThrottle::new(LOG_INTERVAL);
     let mut dead_since = HashMap::new();
     loop {
         tokio::select! {

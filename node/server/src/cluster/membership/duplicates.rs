@@ -83,7 +83,8 @@ mod tests {
 
     #[test]
     fn detects_duplicates_but_allows_restarts() {
-        let (mut twins, begun) = (DuplicateNodeDetector::default(), Instant::now());
+        let mut twins = DuplicateNodeDetector::default();
+        let begun = Instant::now();
         let mut hear = |process: &str, address: &str, ms: u64| {
             twins.hear(3, process, address, begun + Duration::from_millis(ms))
         };
@@ -107,7 +108,8 @@ mod tests {
 
     #[test]
     fn graceful_shutdown_releases_the_id_immediately() {
-        let (mut twins, now) = (DuplicateNodeDetector::default(), Instant::now());
+        let mut twins = DuplicateNodeDetector::default();
+        let now = Instant::now();
         assert_eq!(twins.hear(3, "a", "one", now), NodeIdentity::Known);
         twins.leaves(3);
         assert_eq!(twins.hear(3, "b", "two", now), NodeIdentity::Known);

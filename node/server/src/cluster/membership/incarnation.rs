@@ -77,7 +77,8 @@ impl Incarnation {
     /// # Errors
     /// `FailedPrecondition` with this node's incarnation.
     pub fn check(&self, caller: &MetadataMap) -> Result<(), Status> {
-        let (mine, theirs) = (*self.mine.borrow(), incarnation_in(caller));
+        let mine = *self.mine.borrow();
+        let theirs = incarnation_in(caller);
         if mine == 0 || theirs == 0 || mine == theirs {
             return Ok(());
         }
@@ -157,7 +158,9 @@ mod tests {
 
     #[test]
     fn node_from_before_a_restore_is_fenced() {
-        let ((_a, old), (_b, new), (_c, joining)) = (of(1), of(2), of(0));
+        let (_a, old) = of(1);
+        let (_b, new) = of(2);
+        let (_c, joining) = of(0);
         assert!(
             call(&new, &new).is_ok()
                 && call(&joining, &new).is_ok()

@@ -139,7 +139,8 @@ pub async fn redeem(
 ) -> Result<(), Error> {
     let token = request.token.trim();
     if !token.starts_with(SHARED_PREFIX) {
-        let (hash, instance) = (Sha256::digest(token.as_bytes()).into(), request.instance.clone());
+        let hash = Sha256::digest(token.as_bytes()).into();
+        let instance = request.instance.clone();
         let command = Command::UseJoinToken { hash, node: NodeId(request.node), instance };
         catalog.propose("join", command).await?;
     } else if !shared.is_some_and(|own| bool::from(own.as_bytes().ct_eq(token.as_bytes()))) {
@@ -172,7 +173,8 @@ pub async fn fetch_key(config: &Config, instance: &str) -> Result<(), Error> {
     };
     let tls = crate::cluster::tls_files::certificates(config)?;
     let until = tokio::time::Instant::now() + JOIN_TIMEOUT;
-    let (mut why, seldom) = (String::new(), LogThrottle::new(LOG_INTERVAL));
+    let mut why = String::new();
+    let seldom = LogThrottle::new(LOG_INTERVAL);
     while tokio::time::Instant::now() < until {
         for address in &config.cluster.join {
             let channel = crate::cluster::peers::connect(address, tls.clone())?;
@@ -219,7 +221,8 @@ pub async fn request_admission(
     request: &JoinRequest,
 ) -> Result<(), Error> {
     let until = tokio::time::Instant::now() + JOIN_TIMEOUT;
-    let (mut why, seldom) = ("no member was contacted".to_owned(), LogThrottle::new(LOG_INTERVAL));
+    let mut why = "no member was contacted".to_owned();
+    let seldom = LogThrottle::new(LOG_INTERVAL);
     let mut leader = String::new();
     while tokio::time::Instant::now() < until {
         let seeds = members.iter().map(String::as_str);

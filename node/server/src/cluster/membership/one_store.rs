@@ -88,8 +88,10 @@ impl OwnStore {
         &self,
         look: impl FnOnce(FindProbeRequest) -> F,
     ) -> Result<T, Error> {
-        let (cluster_id, id) = (cluster_of(&self.settings).await?, Uuid::new_v4());
-        let (store, key) = (Store::open_source(&self.settings)?, paths::probe(id));
+        let cluster_id = cluster_of(&self.settings).await?;
+        let id = Uuid::new_v4();
+        let store = Store::open_source(&self.settings)?;
+        let key = paths::probe(id);
         store.put(&key, b"probe".as_slice().into()).await?;
         let seen = look(FindProbeRequest { probe: id.to_string(), cluster_id }).await;
         store.delete(&key).await?;
@@ -141,7 +143,8 @@ impl OwnStore {
                 (address, timeout(RESPONSE_TIMEOUT, client.find_probe(request)).await)
             });
         }
-        let (mut poll, mut refusal) = (Poll::default(), None);
+        let mut poll = Poll::default();
+        let mut refusal = None;
         while let Some((address, answer)) = calls.next().await {
             let FindProbeAnswer { found, proven, url, server, inode, created_at } = match answer {
                 Ok(Ok(answer)) => answer.into_inner(),

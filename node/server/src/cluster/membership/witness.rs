@@ -99,7 +99,8 @@ pub(super) async fn claim(
                        members' old addresses to their new ones in cluster.routes";
         Error::new(ErrorCode::Unavailable, message)
     })?;
-    let (start, process) = (stored.start + 1, claim.process.to_owned());
+    let start = stored.start + 1;
+    let process = claim.process.to_owned();
     let mut record = WitnessRecord { start, process, address: None, ..stored };
     let store = Store::open(settings).await?;
     write(&store, node, &record).await?;
@@ -121,8 +122,9 @@ pub(crate) async fn is_behind(store: &Store, node: NodeId, index: u64) -> Result
 /// Enables voting once the disk is known to be current. Resolves only if the disk was rolled back
 /// and no other voter has the missing entries.
 pub async fn verify_disk(config: &Config, instance: &str, raft: &RaftRuntime) -> Error {
-    let (settings, node, found) =
-        (store_config(config), NodeId(config.node.id), raft.initial_hard_state());
+    let settings = store_config(config);
+    let node = NodeId(config.node.id);
+    let found = raft.initial_hard_state();
     if !raft.vote_guard().holds() {
         return std::future::pending().await;
     }
@@ -143,7 +145,8 @@ pub async fn verify_disk(config: &Config, instance: &str, raft: &RaftRuntime) ->
         raft.vote_guard().end();
         return std::future::pending().await;
     };
-    let (had, has) = (record.promised.last_index, found.last_index);
+    let had = record.promised.last_index;
+    let has = found.last_index;
     if raft.members().voters().iter().eq([&node.0]) && had > has {
         return stale_disk_error(&config.node.data_dir, had, has);
     }
@@ -329,7 +332,8 @@ mod tests {
 
     #[test]
     fn processes_agree_on_which_is_newer() {
-        let (old, new) = (record(4, "b"), record(5, "a"));
+        let old = record(4, "b");
+        let new = record(5, "a");
         assert_eq!(old.classify_writer(Some(&new)), RecordWriter::Younger);
         assert_eq!(new.classify_writer(Some(&old)), RecordWriter::Older);
         assert_eq!(

@@ -48,7 +48,8 @@ impl Checks {
                 shards.iter().all(|(moved, to)| moved != shard || *to == owner.node)
             }),
             Command::CommitBronze(commit) => {
-                let (shard, position) = (commit.shard, commit.position.0.parse().unwrap());
+                let shard = commit.shard;
+                let position = commit.position.0.parse().unwrap();
                 let owner = self.owners.get(&shard).copied();
                 if owner != Some(from) {
                     return Err(Violation::TwoWriters { shard, writer: from, owner });

@@ -85,7 +85,8 @@ impl Node {
     }
 
     pub fn stop(&mut self, until: u64) {
-        (self.down_until, self.memory) = (until, Memory::default());
+        self.down_until = until;
+        self.memory = Memory::default();
         self.process.number += 1;
     }
 
@@ -137,7 +138,8 @@ impl Node {
                 writers.insert(*shard, Writer::Ready { epoch: *epoch, position, due: now });
             }
             (Command::CommitBronze(commit), Some(_)) => {
-                let (position, due) = (commit.position.0.parse().unwrap(), now + COMMIT_EVERY);
+                let position = commit.position.0.parse().unwrap();
+                let due = now + COMMIT_EVERY;
                 writers.insert(commit.shard, Writer::Ready { epoch: commit.epoch, position, due });
                 return Some((commit.shard, position));
             }
@@ -177,7 +179,8 @@ impl Node {
                 self.memory.reads.push(read);
                 continue;
             }
-            let (view, node) = (self.services.catalog.view(), self.services.node);
+            let view = self.services.catalog.view();
+            let node = self.services.node;
             for (shard, acknowledged) in read.acknowledged {
                 let position = fixture::position(&view, shard);
                 if position < acknowledged {

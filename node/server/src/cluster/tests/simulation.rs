@@ -118,7 +118,8 @@ pub fn simulate(seed: u64, rules: Rules) -> Report {
 
 impl Simulation {
     fn run(&mut self) -> Result<(), Violation> {
-        let (mut next_fault, mut settled_positions) = (3_000, BTreeMap::new());
+        let mut next_fault = 3_000;
+        let mut settled_positions = BTreeMap::new();
         while self.now < END {
             self.now += TICK;
             if (next_fault..FAULTS_UNTIL).contains(&self.now) {
@@ -150,7 +151,8 @@ impl Simulation {
     }
 
     fn inject(&mut self) {
-        let (at, now) = (self.rng.random_range(0..self.nodes.len()), self.now);
+        let at = self.rng.random_range(0..self.nodes.len());
+        let now = self.now;
         let fault = Fault::choose(&mut self.rng);
         self.note(at, format!("{fault:?}"));
         match fault {
@@ -182,7 +184,8 @@ impl Simulation {
         }
         if self.leader.is_none() && has_majority && self.now >= self.election_at {
             let at = *connected.choose(&mut self.rng).unwrap();
-            (self.leader, self.nodes[at].memory.leads) = (Some(at), true);
+            self.leader = Some(at);
+            self.nodes[at].memory.leads = true;
             self.note(at, "leads");
             self.apply_until(at, self.now)?;
         }
@@ -197,7 +200,9 @@ impl Simulation {
 
     fn propose(&mut self, at: usize, command: Command) {
         let bytes = encode_command(&Envelope::new("node", command.clone())).unwrap();
-        let (node, number, sent) = (&mut self.nodes[at], self.sent, self.now);
+        let node = &mut self.nodes[at];
+        let number = self.sent;
+        let sent = self.now;
         node.memory.awaited.insert(number, (sent + REPLY_WITHIN, command.clone()));
         let proposal = Rc::new(Proposal { number, from: node.process, sent, command, bytes });
         // A node that has lost a reply sends the same command again.
@@ -229,7 +234,8 @@ impl Simulation {
                         cores: 2,
                         ..Beat::new(self.instant())
                     };
-                    let (id, voters) = (node.process.node.0, self.voters());
+                    let id = node.process.node.0;
+                    let voters = self.voters();
                     self.nodes[leader].memory.heard.take(id, beat, &voters);
                 }
                 (Message::AskIndex(request), Some(_)) => {
@@ -253,7 +259,8 @@ impl Simulation {
         {
             let node = &mut self.nodes[at];
             node.applied += 1;
-            let (index, time) = (node.applied.to_be_bytes(), fixture::catalog_time(committed));
+            let index = node.applied.to_be_bytes();
+            let time = fixture::catalog_time(committed);
             let commands = std::slice::from_ref(&proposal.bytes);
             let catalog = node.services.catalog.store();
             let encoded = catalog.apply_entry(&index, None, time, commands).unwrap().remove(0);
@@ -261,7 +268,8 @@ impl Simulation {
             match self.replies.insert(proposal.number, encoded.clone()) {
                 Some(first) if first == encoded => {}
                 Some(_) => {
-                    let (node, command) = (node.process.node, proposal.command.to_string());
+                    let node = node.process.node;
+                    let command = proposal.command.to_string();
                     return Err(Violation::DifferentReply { node, command });
                 }
                 None => {
@@ -301,11 +309,13 @@ impl Simulation {
 
     /// Runs a node for one tick.
     fn step(&mut self, at: usize) -> Result<(), Violation> {
-        let (now, instant) = (self.now, self.instant());
+        let now = self.now;
+        let instant = self.instant();
         if let Some(leader) = self.leader.filter(|_| self.nodes[at].is_connected(now)) {
             let contact = (leader != at).then_some((self.nodes[leader].process.node, instant));
             let node = &mut self.nodes[at];
-            (node.memory.leads, node.memory.last_leader) = (leader == at, contact);
+            node.memory.leads = leader == at;
+            node.memory.last_leader = contact;
             self.apply_until(at, now.saturating_sub(self.nodes[at].delay))?;
         }
         let node = &mut self.nodes[at];
@@ -333,7 +343,8 @@ impl Simulation {
 
     /// Returns the commands of one pass of the leader's loop.
     fn lead(&mut self, at: usize) -> Vec<Command> {
-        let (instant, voters) = (self.instant(), self.voters());
+        let instant = self.instant();
+        let voters = self.voters();
         let Node { services, memory, .. } = &mut self.nodes[at];
         if !memory.leads {
             memory.heard = Default::default();
@@ -346,7 +357,8 @@ impl Simulation {
         if memory.awaited.values().any(|(_, command)| is_own(command)) {
             return Vec::new();
         }
-        let (view, duties) = (services.catalog.view(), &mut memory.duties);
+        let view = services.catalog.view();
+        let duties = &mut memory.duties;
         let nodes = view.members().unwrap();
         let changes = duties.state_changes(&nodes, &memory.heard, &voters, instant);
         match changes.is_empty() {

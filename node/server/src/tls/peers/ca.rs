@@ -331,8 +331,10 @@ mod tests {
 
     #[test]
     fn invalid_requests_leave_no_files() {
-        let (dir, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-        let (dir, other) = (dir.path(), other.path());
+        let dir = tempfile::tempdir().unwrap();
+        let other = tempfile::tempdir().unwrap();
+        let dir = dir.path();
+        let other = other.path();
         let none = issue(dir, 1, 825, &[]).unwrap_err();
         assert!(none.message.contains("lakewright cluster init-ca"), "{none}");
 

@@ -88,10 +88,12 @@ fn assert_rejected(result: io::Result<PeerStream>, why: &str) {
 #[tokio::test]
 async fn both_sides_identify_their_peer() {
     let dir = authority(&[1, 2]);
-    let (one, two) = (tls(&dir, 1), tls(&dir, 2));
+    let one = tls(&dir, 1);
+    let two = tls(&dir, 2);
     for expected in [Some(1), None] {
         let (server, client) = handshake(&one, &two, expected).await;
-        let (mut server, mut client) = (server.unwrap(), client.unwrap());
+        let mut server = server.unwrap();
+        let mut client = client.unwrap();
         assert_eq!((server.peer().node, client.peer().node), (2, 1));
         assert_eq!(server.connect_info(), server.peer());
         assert_eq!(client.peer().address, client.tls.get_ref().0.peer_addr().unwrap());
@@ -114,8 +116,10 @@ async fn unexpected_node_is_rejected() {
 
 #[tokio::test]
 async fn certificates_of_another_authority_are_refused() {
-    let (dir, other) = (authority(&[1]), authority(&[2]));
-    let (one, two) = (tls(&dir, 1), tls(&other, 2));
+    let dir = authority(&[1]);
+    let other = authority(&[2]);
+    let one = tls(&dir, 1);
+    let two = tls(&other, 2);
     let (server, client) = handshake(&one, &two, None).await;
     assert_rejected(client, "not signed by the cluster's CA");
     assert_rejected(server, "from another CA");
@@ -193,7 +197,8 @@ async fn expired_certificate_is_rejected_with_its_date() {
     let files = files(dir.path(), 2);
     let pem = [files.cert, files.key, files.ca].map(|file| fs::read(file).unwrap().into());
     ca::issue(dir.path(), 3, 825, &[]).unwrap();
-    let (one, late) = (tls(&dir, 1), tls(&dir, 3));
+    let one = tls(&dir, 1);
+    let late = tls(&dir, 3);
     late.identity.put(Identity::from_pem(&pem, 2, then).unwrap());
     let (server, client) = handshake(&one, &late, None).await;
     assert_rejected(server, expired);
@@ -204,10 +209,13 @@ async fn expired_certificate_is_rejected_with_its_date() {
 
 #[tokio::test]
 async fn reload_keeps_existing_connections_open() {
-    let (dir, new) = (authority(&[1, 2]), authority(&[1, 2]));
-    let (one, two) = (tls(&dir, 1), tls(&dir, 2));
+    let dir = authority(&[1, 2]);
+    let new = authority(&[1, 2]);
+    let one = tls(&dir, 1);
+    let two = tls(&dir, 2);
     let (before_one, before_two) = handshake(&one, &two, Some(1)).await;
-    let (mut before_one, mut before_two) = (before_one.unwrap(), before_two.unwrap());
+    let mut before_one = before_one.unwrap();
+    let mut before_two = before_two.unwrap();
 
     // After the CA changes, new connections require a certificate from the new CA.
     replace(&dir, 1, &files(new.path(), 1));
@@ -221,8 +229,10 @@ async fn reload_keeps_existing_connections_open() {
 
 #[tokio::test]
 async fn invalid_files_keep_the_old_certificate_and_are_reported_once() {
-    let (dir, other) = (authority(&[1, 2]), authority(&[1]));
-    let (one, two) = (tls(&dir, 1), tls(&dir, 2));
+    let dir = authority(&[1, 2]);
+    let other = authority(&[1]);
+    let one = tls(&dir, 1);
+    let two = tls(&dir, 2);
     let held = files(dir.path(), 1);
     let good = fs::read(&held.cert).unwrap();
     let reported = |why: &str| {
@@ -257,7 +267,8 @@ async fn invalid_files_keep_the_old_certificate_and_are_reported_once() {
 #[tokio::test]
 async fn grpc_requests_carry_the_peer_identity() {
     let dir = authority(&[1, 2]);
-    let (one, two) = (tls(&dir, 1), tls(&dir, 2));
+    let one = tls(&dir, 1);
+    let two = tls(&dir, 2);
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     // Silent and rejected connections must not block others.

@@ -50,7 +50,8 @@ impl CommitRebuild {
         stages.take(&mut self.made.index, |delta| &mut delta.index_added)?;
         stages.take(&mut self.changes, |delta| &mut delta.changes)?;
         stages.full.push(stages.open);
-        let (table, attempt) = (self.table, Uuid::now_v7());
+        let table = self.table;
+        let attempt = Uuid::now_v7();
         let stage =
             |(number, delta)| RebuildCommand::Stage(RebuildStage { table, attempt, number, delta });
         let mut commands: Vec<RebuildCommand> = (0..).zip(stages.full).map(stage).collect();

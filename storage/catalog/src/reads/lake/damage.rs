@@ -137,7 +137,8 @@ impl View<'_> {
 
     /// Returns the last key in a lost archive file of the same group, unless it precedes `key`.
     pub fn last_lost<S: KeySpace>(&self, key: &S::Key) -> Result<Option<S::Key>> {
-        let (key, lost) = (S::key(key), self.lost_archives()?);
+        let key = S::key(key);
+        let lost = self.lost_archives()?;
         let later = lost.iter().filter(|last| group(last) == group(&key) && last[..] >= key[..]);
         later.max().map(|last| S::decode_key(last)).transpose()
     }

@@ -84,7 +84,8 @@ impl View<'_> {
             return Ok(snapshot);
         }
         // The days that have the files of each day. The first of them may have expired.
-        let (mut shared, mut own) = (BTreeMap::<u32, Vec<u32>>::new(), BTreeSet::new());
+        let mut shared = BTreeMap::<u32, Vec<u32>>::new();
+        let mut own = BTreeSet::new();
         for (_, build) in self.scan::<GoldBuilds>(&table.id)? {
             own.insert(build.date);
             let Some(kept) = build.kept() else { continue };

@@ -14,7 +14,8 @@ pub(crate) fn obstacle(
     catalog: &impl Read,
     deleted: &DeletedTable,
 ) -> Result<Option<(Rejection, String)>> {
-    let (table, tenant) = (&deleted.table, deleted.table.tenant_id);
+    let table = &deleted.table;
+    let tenant = deleted.table.tenant_id;
     let erasures = catalog.get::<ErasureCounters>(&tenant)?.unwrap_or_default();
     if let Some(number) = erasures.open.keys().next() {
         return Ok(Some((Rejection::ErasureInProgress, number.to_string())));

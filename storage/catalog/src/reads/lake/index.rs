@@ -24,7 +24,8 @@ struct Needed {
 
 impl Needed {
     fn read(view: &View<'_>, from: u64, now_us: i64) -> Result<Self> {
-        let (readers, from) = (view.store().pins.held(), from.min(view.version()?));
+        let readers = view.store().pins.held();
+        let from = from.min(view.version()?);
         let mut needed = Self { readers, backups: BTreeSet::new(), from };
         for node in view.members()? {
             needed.readers.extend(view.get::<ReaderPins>(&node.id)?.unwrap_or_default());
@@ -58,7 +59,8 @@ impl Catalog {
             return Ok(Vec::new());
         }
         let needed = Needed::read(&self.view(), upto, now)?;
-        let (mut keys, mut due) = (Vec::new(), Vec::new());
+        let mut keys = Vec::new();
+        let mut due = Vec::new();
         self.each::<ReplacedRuns>(&(), |key, run| {
             if keys.len() < MAX_DUE && !needed.includes(&run) {
                 keys.push(key);

@@ -46,7 +46,8 @@ pub(crate) fn hold_on(catalog: &impl Read, table: &Table, subjects: bool) -> Res
 
 /// Returns the first commit of a shard that a merge or a rebuild has yet to read.
 pub fn first_needed(catalog: &impl Read, shard: &Shard) -> Result<CommitSeq> {
-    let (zero, mut first) = (CommitSeq(0), CommitSeq(u64::MAX));
+    let zero = CommitSeq(0);
+    let mut first = CommitSeq(u64::MAX);
     for (_, table) in catalog.scan::<Tables>(&(shard.tenant_id, Layer::Silver))? {
         let is_fed = table.streams.contains(&shard.stream);
         let is_held = catalog.get::<OpenOperations>(&(table.tenant_id, table.name))?.is_some();

@@ -160,7 +160,8 @@ impl View<'_> {
 
     /// Returns a table's record with the columns that a later revision replaced, if any did.
     pub fn table_at(&self, table: &Table, at: u64) -> Result<Table> {
-        let (mut found, mut last) = (table.clone(), u64::MAX);
+        let mut found = table.clone();
+        let mut last = u64::MAX;
         if at >= table.version {
             return Ok(found);
         }

@@ -73,7 +73,8 @@ pub(crate) fn shared_scope(
     stream: &str,
     is_load: bool,
 ) -> Result<Option<String>> {
-    let (all, own) = (feeds(catalog, connector.tenant_id, stream)?, connector.key_scope());
+    let all = feeds(catalog, connector.tenant_id, stream)?;
+    let own = connector.key_scope();
     if let Some(earlier) = all.iter().find(|feed| feed.connector.key_scope() == own) {
         return Ok(earlier.shard.key_scope.clone());
     }

@@ -82,7 +82,8 @@ impl Archive {
 
     /// Reads a file from the lake. This blocks the thread, but not the runtime's other tasks.
     pub(crate) fn fetch(&self, file: &ArchiveFile) -> Result<Vec<Pair>> {
-        let (lake, key) = (self.lake()?, path(file.id));
+        let lake = self.lake()?;
+        let key = path(file.id);
         let (sender, receiver) = mpsc::channel();
         let task = FETCHER.as_ref().map_err(unavailable)?.spawn(async move {
             sender.send(lake.get(&key).await).ok();
@@ -150,7 +151,8 @@ fn decode(file: &ArchiveFile, bytes: Bytes) -> Result<Vec<Pair>> {
             let found = batch.column_by_name(name).and_then(|c| c.as_binary_opt::<i32>());
             found.ok_or_else(|| damaged("a column is missing"))
         };
-        let (keys, values) = (column("key")?, column("value")?);
+        let keys = column("key")?;
+        let values = column("value")?;
         records.extend(
             (0..batch.num_rows()).map(|i| (keys.value(i).to_vec(), values.value(i).to_vec())),
         );

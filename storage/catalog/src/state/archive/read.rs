@@ -58,7 +58,8 @@ impl View<'_> {
 
     /// Returns the first archived records in `[from, to]`, at most `limit`.
     pub(crate) fn archived_range(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>> {
-        let (mut found, mut at) = (Vec::new(), from.to_vec());
+        let mut found = Vec::new();
+        let mut at = from.to_vec();
         while found.len() < limit {
             let Some(file) = first_file(self, &at, to)? else { break };
             let records = self.open_file(&file)?;

@@ -60,7 +60,8 @@ pub(crate) fn label(
 
 /// Returns the labels of a file's records.
 pub(crate) fn labels(records: &[Pair]) -> Result<BTreeSet<u32>> {
-    let (mut labels, mut seen) = (BTreeSet::new(), BTreeSet::new());
+    let mut labels = BTreeSet::new();
+    let mut seen = BTreeSet::new();
     for (_, value) in records.iter().filter(|(key, _)| key[0] == Runs::PREFIX) {
         let run = Runs::decode(value)?;
         let is_replay = run.replay_of.is_some();

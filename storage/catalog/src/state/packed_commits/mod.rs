@@ -65,7 +65,8 @@ impl CatalogStore {
         wanted: impl Fn(&[u8]) -> bool,
         limit: usize,
     ) -> Result<Vec<Pair>> {
-        let (mut out, mut at) = (Vec::new(), from.to_vec());
+        let mut out = Vec::new();
+        let mut at = from.to_vec();
         while has_pages(from) {
             let Some((last, page)) = self.page_from(&at)? else { break };
             let begin = page.partition_point(|(key, _)| key.as_slice() < from);

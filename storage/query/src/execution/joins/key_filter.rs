@@ -70,7 +70,8 @@ impl KeySet {
     }
 
     fn contains(&self, keys: &ArrayRef) -> DfResult<BooleanArray> {
-        let (hashes, mask) = (Self::hashes(keys)?, self.words.len() - 1);
+        let hashes = Self::hashes(keys)?;
+        let mask = self.words.len() - 1;
         let bit = |hash: &u64| (self.words[(hash >> 6) as usize & mask] >> (hash & 63)) & 1;
         // Reading forwards lets the processor prefetch the keys.
         let pack = |chunk: &[u64]| {
@@ -107,7 +108,8 @@ pub(crate) struct JoinKeysExec {
 
 impl JoinKeysExec {
     pub fn plan(input: &Plan, column: usize, role: Role, keys: &SharedKeys) -> Plan {
-        let (input, keys) = (Arc::clone(input), Arc::clone(keys));
+        let input = Arc::clone(input);
+        let keys = Arc::clone(keys);
         Arc::new(Self { input, column, role, keys, metrics: ExecutionPlanMetricsSet::new() })
     }
 
@@ -132,7 +134,8 @@ impl JoinKeysExec {
         let metrics = BaselineMetrics::new(&self.metrics, partition);
         let mut is_selective = None;
         Box::pin(rows.map(move |batch| {
-            let (mut batch, _timer) = (batch?, metrics.elapsed_compute().timer());
+            let mut batch = batch?;
+            let _timer = metrics.elapsed_compute().timer();
             _ = self.keys.set(None);
             if let Some(Some(set)) = self.keys.get()
                 && *is_selective.get_or_insert_with(|| set.is_selective(distinct))

@@ -56,7 +56,8 @@ impl PhysicalOptimizerRule for PushDownKeys {
         rewrite(plan, |node| {
             let join = as_hash_join(node).filter(|j| ignores_unmatched_probes(j));
             let Some(join) = join else { return Ok(None) };
-            let (mut build, mut probe) = (Arc::clone(&join.left), Arc::clone(&join.right));
+            let mut build = Arc::clone(&join.left);
+            let mut probe = Arc::clone(&join.right);
             let build_rows = estimator.estimate(&build).rows;
             let words = (build_rows as usize).clamp(WORDS.0, WORDS.1).next_power_of_two();
             // A bitmap cannot spill, so it must be small next to the join's own memory.
@@ -104,7 +105,8 @@ fn index(expr: &PhysicalExprRef) -> Option<usize> {
 
 /// Returns the pairs of key columns whose equal values have equal bytes.
 fn key_columns(join: &HashJoinExec) -> Vec<[usize; 2]> {
-    let (left, right) = (join.left.schema(), join.right.schema());
+    let left = join.left.schema();
+    let right = join.right.schema();
     let pairs = join.on.iter().filter_map(|(l, r)| Some([index(l)?, index(r)?]));
     let is_exact = |[l, r]: &[usize; 2]| {
         let data_type = left.field(*l).data_type();

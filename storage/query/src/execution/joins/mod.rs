@@ -101,7 +101,8 @@ impl PhysicalOptimizerRule for PlanJoins {
         rewrite(plan, |node| {
             let join = node.downcast_ref::<HashJoinExec>().filter(|join| !join.null_aware);
             let Some(join) = join else { return Ok(None) };
-            let (left, right) = (estimator.estimate(&join.left), estimator.estimate(&join.right));
+            let left = estimator.estimate(&join.left);
+            let right = estimator.estimate(&join.right);
             let bytes = |side: &Estimate| side.rows * (side.width() + HASH_ENTRY as f64);
             let swaps = bytes(&right) < bytes(&left) && join.join_type.supports_swap();
             let build = if swaps { &right } else { &left };

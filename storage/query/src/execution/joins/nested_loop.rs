@@ -167,7 +167,8 @@ impl Task {
     /// Reads the shared inputs, each exactly once.
     async fn read(self) -> DfResult<Inputs> {
         use JoinType::{Full, Left, LeftAnti, LeftMark, LeftSemi};
-        let (left, right) = (self.join.left(), self.join.right());
+        let left = self.join.left();
+        let right = self.join.right();
         let rows: Batches = execute_stream(Arc::clone(left), Arc::clone(&self.context))?.boxed();
         let mut rest = sliced(rows, self.limit);
         let Block { batches, memory } = Block::fill(&mut rest, self.limit, &self.context).await?;
@@ -191,7 +192,8 @@ impl Task {
 
     /// Returns a partition of the right input, which starts when it is first polled.
     fn right_rows(&self, partition: usize) -> Batches {
-        let (right, context) = (Arc::clone(self.join.right()), Arc::clone(&self.context));
+        let right = Arc::clone(self.join.right());
+        let context = Arc::clone(&self.context);
         future::lazy(move |_| right.execute(partition, context)).try_flatten_stream().boxed()
     }
 
@@ -227,7 +229,8 @@ impl Task {
 
     /// Returns a left join, followed by the right rows without a match.
     fn full(&self, left: &Spilled, right: &Spilled) -> DfResult<Batches> {
-        let (schema, columns) = (self.join.schema(), self.columns());
+        let schema = self.join.schema();
+        let columns = self.columns();
         let width = self.join.left().schema().fields().len();
         let outer = Arc::new(self.variant(JoinType::Left, Some(columns.clone()))?);
         let anti = self.variant(JoinType::RightAnti, None)?.swap_inputs()?;
@@ -253,13 +256,15 @@ impl Task {
     }
 
     fn variant(&self, kind: JoinType, columns: Option<Vec<usize>>) -> DfResult<NestedLoopJoinExec> {
-        let (left, right) = (Arc::clone(self.join.left()), Arc::clone(self.join.right()));
+        let left = Arc::clone(self.join.left());
+        let right = Arc::clone(self.join.right());
         NestedLoopJoinExec::try_new(left, right, self.join.filter().cloned(), &kind, columns)
     }
 
     /// Returns this partition's batches of a file, and any error.
     fn share(&self, file: &Spilled) -> Batches {
-        let (own, all) = (self.partition, self.partitions);
+        let own = self.partition;
+        let all = self.partitions;
         let keep = move |(at, batch): (usize, DfResult<RecordBatch>)| {
             future::ready((at % all == own || batch.is_err()).then_some(batch))
         };
@@ -268,7 +273,8 @@ impl Task {
 
     /// Joins each block of `build` with all of `probe`, whose unmatched rows must not matter.
     fn by_blocks(&self, join: Plan, build: Batches, probe: &Spilled) -> Batches {
-        let (task, probe) = (self.clone(), probe.clone());
+        let task = self.clone();
+        let probe = probe.clone();
         Block::each(build, self.limit / self.partitions, &self.context, move |block| {
             let sides = join.children();
             let inputs = vec![
@@ -368,13 +374,15 @@ mod tests {
                 (2, 40, Some(vec![])),
             ] {
                 let join = || -> Plan {
-                    let (a, b) = (Arc::new(Column::new("a", 0)), Arc::new(Column::new("b", 1)));
+                    let a = Arc::new(Column::new("a", 0));
+                    let b = Arc::new(Column::new("b", 1));
                     let filter = Some(JoinFilter::new(
                         Arc::new(BinaryExpr::new(a, Operator::Gt, b)),
                         JoinFilter::build_column_indices(vec![0], vec![0]),
                         schema(&["a", "b"]),
                     ));
-                    let (left, right) = (input("a", 0..24, 1), input("b", 10..end, partitions));
+                    let left = input("a", 0..24, 1);
+                    let right = input("b", 10..end, partitions);
                     let join =
                         NestedLoopJoinExec::try_new(left, right, filter, &kind, columns.clone());
                     Arc::new(join.unwrap())

@@ -123,7 +123,8 @@ impl Graph {
             self.inputs.push(Input { plan: Arc::clone(plan), ids: ids.clone() });
             return Ok(ids);
         };
-        let (left, right) = (self.add(&join.left)?, self.add(&join.right)?);
+        let left = self.add(&join.left)?;
+        let right = self.add(&join.right)?;
         for (l, r) in &join.on {
             self.keys.push([Term::new(l, &left)?, Term::new(r, &right)?]);
         }

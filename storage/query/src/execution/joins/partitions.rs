@@ -88,7 +88,8 @@ impl Joiner {
         if self.join.join_type == Full && probe.file.is_some() {
             return self.hash_join(build, probe.read(), Arc::clone(&self.context));
         }
-        let (limit, context) = (self.limit, Arc::clone(&self.context));
+        let limit = self.limit;
+        let context = Arc::clone(&self.context);
         let join = move |block: Batches| self.hash_join(block, probe.read(), Arc::default());
         Ok(Block::each(build, limit, &context, join))
     }

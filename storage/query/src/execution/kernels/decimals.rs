@@ -74,15 +74,18 @@ impl Addition {
             10_i64.checked_pow(u32::try_from(self.scale.checked_sub(of.scale())?).ok()?)
         };
         let sign: i64 = if self.subtracts { -1 } else { 1 };
-        let (left_factor, right_factor) = (factor(left)?, sign * factor(right)?);
+        let left_factor = factor(left)?;
+        let right_factor = sign * factor(right)?;
         let mut fits = true;
         // The factors are below 2^60, so this cannot overflow.
         let mut sum = |a: i128, b: i128| {
-            let (small_a, small_b) = (i128::from(a as i64), i128::from(b as i64));
+            let small_a = i128::from(a as i64);
+            let small_b = i128::from(b as i64);
             fits &= (small_a == a) & (small_b == b);
             small_a * i128::from(left_factor) + small_b * i128::from(right_factor)
         };
-        let (lefts, rights): (&[i128], &[i128]) = (left.values(), right.values());
+        let lefts: &[i128] = left.values();
+        let rights: &[i128] = right.values();
         let (sums, nulls): (Vec<i128>, Option<NullBuffer>) = match (lefts, rights) {
             _ if lefts.len() == rights.len() => (
                 lefts.iter().zip(rights).map(|(a, b)| sum(*a, *b)).collect(),

@@ -186,7 +186,8 @@ impl Stage {
             exprs.iter().map(|expr| expr.evaluate(batch)?.into_array_of_size(rows)).collect()
         };
         let mut table = self.table.take().map_or_else(|| Table::new(&self.aggregate), Ok)?;
-        let (passes, before) = (self.to_pass > 0, table.groups.count());
+        let passes = self.to_pass > 0;
+        let before = table.groups.count();
         let mut columns = evaluate(&self.keys)?;
         if !passes {
             table.groups.assign(&columns, &mut table.assigned)?;

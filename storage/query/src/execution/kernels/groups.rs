@@ -171,7 +171,8 @@ impl ShortKeys {
         if missed.is_empty() {
             return Ok(());
         }
-        let (missed, mut found) = (UInt64Array::from(missed), Vec::new());
+        let missed = UInt64Array::from(missed);
+        let mut found = Vec::new();
         hashed.intern(&take_arrays(keys, &missed, None)?, &mut found)?;
         for (row, group) in missed.values().iter().zip(found) {
             let key = self.packed[*row as usize];

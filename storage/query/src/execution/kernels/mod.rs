@@ -141,7 +141,8 @@ impl Accelerated {
             Kernel::PerDay(function) => Ok(function.evaluate(batch).map(ColumnarValue::Array)),
             Kernel::Addition(addition) => {
                 let [left, right] = self.original.children()[..] else { return Ok(None) };
-                let (left, right) = (left.evaluate(batch)?, right.evaluate(batch)?);
+                let left = left.evaluate(batch)?;
+                let right = right.evaluate(batch)?;
                 apply(&left, &right, |left, right| addition.evaluate(left, right)).map(Some)
             }
             Kernel::Widening(cast) => Ok(cast.evaluate(batch)?.map(ColumnarValue::Array)),

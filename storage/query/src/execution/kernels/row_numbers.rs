@@ -24,7 +24,8 @@ pub(super) fn keys(node: &Plan) -> Option<Vec<PhysicalExprRef>> {
     let [call] = window.window_expr() else { return None };
     let function = call.as_any().downcast_ref::<StandardWindowExpr>()?.get_standard_func_expr();
     let function = function.as_any().downcast_ref::<WindowUDFExpr>()?.fun();
-    let (keys, input) = (call.partition_by().to_vec(), window.input().schema());
+    let keys = call.partition_by().to_vec();
+    let input = window.input().schema();
     let is_plain = |key: &PhysicalExprRef| {
         key.data_type(&input).is_ok_and(|of| !of.is_nested() && !of.is_floating() && !of.is_null())
     };

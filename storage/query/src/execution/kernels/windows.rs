@@ -68,7 +68,8 @@ impl ExecutionPlan for SortedWindow {
         context: Arc<TaskContext>,
     ) -> DfResult<SendableRecordBatchStream> {
         let metrics = BaselineMetrics::new(&self.metrics, partition);
-        let (keys, time) = (self.keys.clone(), metrics.elapsed_compute().clone());
+        let keys = self.keys.clone();
+        let time = metrics.elapsed_compute().clone();
         let rows = self.children()[0].execute(partition, context)?.boxed();
         let rows = match self.window.downcast_ref::<WindowAggExec>() {
             Some(window) => whole_partitions::append(rows, window, keys, time),

@@ -261,13 +261,16 @@ mod tests {
 
     #[test]
     fn a_tenant_that_exceeds_its_spill_share_gets_an_error() {
-        let (disk, dir) = (Disk::new(3_000), tempfile::tempdir().unwrap());
+        let disk = Disk::new(3_000);
+        let dir = tempfile::tempdir().unwrap();
         let tenant = || {
             let mode = DiskManagerMode::Directories(vec![dir.path().to_owned()]);
             Arc::new(DiskManagerBuilder::default().with_mode(mode).build().unwrap())
         };
-        let (a, b) = (tenant(), tenant());
-        let (of_a, of_b) = (disk.share(&a), disk.share(&b));
+        let a = tenant();
+        let b = tenant();
+        let of_a = disk.share(&a);
+        let of_b = disk.share(&b);
         let write = |tenant: &Arc<DiskManager>, bytes: usize| {
             let mut file = tenant.create_tmp_file("test").unwrap();
             file.inner().as_file().write_all(&vec![0; bytes]).unwrap();

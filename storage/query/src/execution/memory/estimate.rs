@@ -22,7 +22,8 @@ const CHARACTER: f64 = 4.0;
 /// Returns the maximum output size of a call in bytes.
 pub(super) fn output_bytes(name: &str, args: &[ColumnarValue], rows: usize) -> DfResult<f64> {
     let given: Vec<f64> = args.iter().map(|a| bytes(a, rows)).collect::<DfResult<_>>()?;
-    let (first, all): (f64, f64) = (given.first().copied().unwrap_or(0.0), given.iter().sum());
+    let first: f64 = given.first().copied().unwrap_or(0.0);
+    let all: f64 = given.iter().sum();
     Ok(match name {
         "levenshtein" => 0.0,
         "encode" => first * 2.0,
@@ -39,8 +40,8 @@ pub(super) fn output_bytes(name: &str, args: &[ColumnarValue], rows: usize) -> D
 
 /// Returns the number of character pairs that a call compares.
 pub(super) fn pairs(args: &[ColumnarValue], rows: usize) -> DfResult<f64> {
-    let (first, second) =
-        (Measure::new(args.first(), lengths)?, Measure::new(args.get(1), lengths)?);
+    let first = Measure::new(args.first(), lengths)?;
+    let second = Measure::new(args.get(1), lengths)?;
     Ok((0..rows).map(|row| first.at(row) * second.at(row)).sum())
 }
 
@@ -50,8 +51,8 @@ pub(super) fn size(values: &ArrayRef) -> DfResult<f64> {
         DataType::Utf8View => values.as_string_view().lengths().map(|n| f64::from(n) + VALUE).sum(),
         DataType::List(_) => {
             let list = values.as_list::<i32>();
-            let (from, to) =
-                (list.value_offsets()[0] as usize, list.value_offsets()[list.len()] as usize);
+            let from = list.value_offsets()[0] as usize;
+            let to = list.value_offsets()[list.len()] as usize;
             size(&list.values().slice(from, to - from))? + (list.len() * size_of::<i32>()) as f64
         }
         _ => values.to_data().get_slice_memory_size()? as f64,

@@ -107,7 +107,8 @@ pub(crate) fn bind(
     state.register_udf(Arc::new(joined::Concat::default().into()))?;
     let mut bounds = HashMap::new();
     for name in FUNCTIONS {
-        let (inner, pool) = (state.udf(name)?, Arc::clone(&pool));
+        let inner = state.udf(name)?;
+        let pool = Arc::clone(&pool);
         let bounded: Arc<ScalarUDF> =
             Arc::new(Bounded { name, inner, pool, share: Arc::clone(&share) }.into());
         state.register_udf(Arc::clone(&bounded))?;
@@ -159,7 +160,8 @@ pub(crate) fn check_literals(plan: &LogicalPlan) -> DfResult<()> {
         Expr::Literal(value, _) => Some(value.size()).filter(|n| *n > SMALL).unwrap_or(0),
         _ => 0,
     };
-    let (mut bytes, mut compared) = (0, 0);
+    let mut bytes = 0;
+    let mut compared = 0;
     plan.apply_with_subqueries(|node| {
         // Literals in VALUES or a single-row SELECT are not copied.
         if !matches!(
@@ -289,7 +291,8 @@ impl ScalarUDFImpl for Bounded {
 
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
         let constant = args.args.iter().all(|a| matches!(a, ColumnarValue::Scalar(_)));
-        let (all, rows) = (args.number_rows, if constant { 1 } else { args.number_rows });
+        let all = args.number_rows;
+        let rows = if constant { 1 } else { args.number_rows };
         if self.name == "levenshtein" && estimate::pairs(&args.args, rows)? > PAIRS {
             return exec_err!(
                 "levenshtein would compare more than {PAIRS:.0} pairs of characters in one batch; \

@@ -21,8 +21,12 @@ impl TableEstimate {
 }
 
 fn column(field: &Field, files: &[SilverFile], source_rows: f64) -> ColumnEstimate {
-    let (mut rows, mut nulls, mut bytes, mut spans) = (0.0, 0.0, 0.0, 0.0);
-    let (mut most, mut total) = (1.0_f64, 0.0);
+    let mut rows = 0.0;
+    let mut nulls = 0.0;
+    let mut bytes = 0.0;
+    let mut spans = 0.0;
+    let mut most = 1.0_f64;
+    let mut total = 0.0;
     let mut bounds: Option<(i64, i64)> = None;
     let span = |(low, high): (i64, i64)| high.abs_diff(low) as f64 + 1.0;
     for SilverFile { file, .. } in files {

@@ -119,7 +119,8 @@ fn of_join(join_type: JoinType, left: &Estimate, right: &Estimate, fraction: f64
 pub(crate) fn join_selectivity(
     keys: impl Iterator<Item = (ColumnEstimate, ColumnEstimate)>,
 ) -> f64 {
-    let (mut combinations, mut limit) = (1.0, 1.0_f64);
+    let mut combinations = 1.0;
+    let mut limit = 1.0_f64;
     for (left, right) in keys {
         let smaller = left.source_rows.min(right.source_rows);
         let values = left.distinct.unwrap_or(smaller).max(right.distinct.unwrap_or(smaller));

@@ -132,7 +132,8 @@ fn blocks_of(range: &Range<u64>) -> Range<u64> {
 fn assemble(range: &Range<u64>, copy: impl Fn(u64, u64, &mut [u8]) -> Option<()>) -> Option<Bytes> {
     let mut out = vec![0; range.end.checked_sub(range.start)? as usize];
     for number in blocks_of(range) {
-        let (from, to) = (range.start.max(number * BLOCK), range.end.min((number + 1) * BLOCK));
+        let from = range.start.max(number * BLOCK);
+        let to = range.end.min((number + 1) * BLOCK);
         let part = &mut out[(from - range.start) as usize..(to - range.start) as usize];
         copy(number, from % BLOCK, part)?;
     }
@@ -160,7 +161,8 @@ impl ParquetFileReaderFactory for CachingReaders {
         footer_bytes: Option<usize>,
         metrics: &ExecutionPlanMetricsSet,
     ) -> DfResult<Box<dyn AsyncFileReader + Send>> {
-        let (path, size) = (file.object_meta.location.clone(), file.object_meta.size);
+        let path = file.object_meta.location.clone();
+        let size = file.object_meta.size;
         let inner = self.inner.create_reader(partition, file, footer_bytes, metrics)?;
         Ok(Box::new(Reader {
             inner,
@@ -182,7 +184,8 @@ struct Reader {
 
 impl Reader {
     async fn read(&mut self, ranges: Vec<Range<u64>>) -> ParquetResult<Vec<Bytes>> {
-        let (cache, path) = (Arc::clone(&self.cache), self.path.clone());
+        let cache = Arc::clone(&self.cache);
+        let path = self.path.clone();
         let lookup = move || ranges.into_iter().map(|r| (cache.read(&path, &r), r)).collect();
         let found: Vec<(Option<Bytes>, Range<u64>)> = blocking(lookup).await?;
         let mut missing = BTreeSet::new();
@@ -205,7 +208,8 @@ impl Reader {
         let ranges = numbers.iter().map(|n| n * BLOCK..self.size.min((n + 1) * BLOCK)).collect();
         let blocks = self.inner.get_byte_ranges(ranges).await?;
         let blocks = numbers.into_iter().zip(blocks).collect();
-        let (cache, path) = (Arc::clone(&self.cache), self.path.clone());
+        let cache = Arc::clone(&self.cache);
+        let path = self.path.clone();
         blocking(move || {
             if let Err(e) = cache.write(&path, owner, &blocks) {
                 tracing::warn!(target: log::TABLE_DISK_CACHE, error = %e, "cannot write to the disk cache");

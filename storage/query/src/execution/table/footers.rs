@@ -31,7 +31,8 @@ impl CacheAccessor<Path, CachedFileMetadataEntry> for Footers {
     }
 
     fn put(&self, path: &Path, footer: CachedFileMetadataEntry) -> Option<CachedFileMetadataEntry> {
-        let (before, size) = (self.0.get(path), footer.file_metadata.memory_size());
+        let before = self.0.get(path);
+        let size = footer.file_metadata.memory_size();
         self.0.put(path.clone(), footer, size);
         before
     }

@@ -60,7 +60,8 @@ pub(crate) fn part_of_file(
 ) -> ParquetAccessPlan {
     let total = u128::from(row_groups.iter().sum::<u64>());
     let bounds = [start, end].map(|at| (total * u128::from(at) / u128::from(size.max(1))) as u64);
-    let (mut first, mut parts) = (0, Vec::new());
+    let mut first = 0;
+    let mut parts = Vec::new();
     for rows in row_groups {
         let cut = |row: u64| row.saturating_sub(first).next_multiple_of(PAGE_ROWS).min(*rows);
         parts.push(cut(bounds[0]) as usize..cut(bounds[1]) as usize);

@@ -246,7 +246,8 @@ impl SnapshotTable {
         projection: Option<&Vec<usize>>,
         filters: &[Expr],
     ) -> bool {
-        let (TableEstimate(estimate), schema) = (self.estimate(), self.schema());
+        let TableEstimate(estimate) = self.estimate();
+        let schema = self.schema();
         let filtered = filtered_columns(filters);
         let others = (0..schema.fields().len()).filter(|i| {
             projection.is_none_or(|p| p.contains(i))
@@ -389,7 +390,8 @@ impl TableProvider for SnapshotTable {
             return Ok(Arc::new(EmptyExec::new(schema)));
         }
         let bytes = files.iter().map(|file| file.object_meta.size).sum();
-        let (files, partitions) = (FileGroup::new(files), state.config().target_partitions());
+        let files = FileGroup::new(files);
+        let partitions = state.config().target_partitions();
         let groups = match (state.config().get_extension::<SplitScans>(), rows) {
             (Some(_), _) => split_evenly(&[files], partitions),
             (None, Precision::Inexact(..=FEW_ROWS)) => vec![files],

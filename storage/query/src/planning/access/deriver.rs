@@ -73,13 +73,15 @@ impl Deriver {
 
     /// Returns the builds whose rows a name reads, the oldest for each pack version and inputs.
     pub(crate) fn builds(&self, layer: Layer, name: &str) -> Result<Vec<GoldBuild>, Error> {
-        let (scope, base) = (&self.planner.scope, days::base(layer, name));
+        let scope = &self.planner.scope;
+        let base = days::base(layer, name);
         let Some(table) = scope.find(layer, base)? else { return Ok(Vec::new()) };
         let view = scope.catalog.view();
         if base == name && layer == Layer::Gold {
             return Ok(Vec::from_iter(last_build(&view, table.id)?));
         }
-        let (all, mut seen) = (view.scan::<GoldBuilds>(&table.id)?, HashSet::new());
+        let all = view.scan::<GoldBuilds>(&table.id)?;
+        let mut seen = HashSet::new();
         let kind =
             |b: &GoldBuild| (b.pack.clone(), Vec::from_iter(b.inputs.iter().map(|i| i.table)));
         Ok(all
@@ -101,8 +103,8 @@ impl Deriver {
         let scope = &self.planner.scope;
         let pack = reader.map(|pack| pack.pack.hash());
         let key = (scope.tenant, version, xxh3_128(format!("{pack:?} {layer}.{name}").as_bytes()));
-        let (cache, is_current) =
-            (Arc::clone(&scope.resources.derivations), scope.version == version);
+        let cache = Arc::clone(&scope.resources.derivations);
+        let is_current = scope.version == version;
         if let Some(known) = cache.get(&key).filter(|_| is_current) {
             return Ok(known);
         }
@@ -124,7 +126,8 @@ impl Deriver {
         reader: Option<&'a Arc<LoadedPack>>,
     ) -> BoxFuture<'a, Result<Derivation, Error>> {
         Box::pin(async move {
-            let (base, mut all) = (days::base(layer, name), Derivation::default());
+            let base = days::base(layer, name);
+            let mut all = Derivation::default();
             for build in builds {
                 all.add(self.of_build(layer, base, &build).await?);
             }
@@ -176,7 +179,8 @@ impl Deriver {
 
     /// Returns whether an input's rows come from a newer definition than the one that a build read.
     fn is_redefined(&self, input: &GoldInput, build: &GoldBuild) -> Result<bool, Error> {
-        let (scope, since) = (&self.planner.scope, build.built_at);
+        let scope = &self.planner.scope;
+        let since = build.built_at;
         let last = last_build(&scope.catalog.view(), input.table)?;
         if let Some(last) = last.as_ref().filter(|last| last.is_frozen()) {
             // A statement can commit between the start of the build and its commit.
@@ -234,9 +238,11 @@ impl Deriver {
         mut uncommitted: BTreeMap<String, Derivation>,
     ) -> Result<Derivation, Error> {
         let mut found = Derivation { is_incomplete: trace.has_search, ..Derivation::default() };
-        let (mut inputs, mut seeded) = (BTreeMap::new(), BTreeMap::new());
+        let mut inputs = BTreeMap::new();
+        let mut seeded = BTreeMap::new();
         for table in &trace.tables {
-            let (layer, name) = (table.0, table.1.as_str());
+            let layer = table.0;
+            let name = table.1.as_str();
             let mut source = Source::Other(layer, days::base(layer, name).to_owned());
             let mut upstream = Derivation::default();
             if let Some(mut own) =
@@ -286,7 +292,8 @@ impl Deriver {
         let ignores_views = self.planner.scope.ignores_views(pack)?;
         let pinned = all.iter().filter(|own| !ignores_views || own.pack.name() != VIEWS);
         let pinned: String = pinned.map(|own| own.pack.hash()).collect();
-        let (tenant, hash) = (self.planner.scope.tenant, pack.pack.hash());
+        let tenant = self.planner.scope.tenant;
+        let hash = pack.pack.hash();
         let tables = Views::of(&all).definitions_version().filter(|_| !ignores_views);
         let key = format!("{tenant} {hash} {}.{} {pinned} {tables:?}", mart.layer, mart.name);
         let key = xxh3_128(key.as_bytes());

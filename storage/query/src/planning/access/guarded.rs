@@ -98,8 +98,8 @@ impl Guarded {
         match condition {
             Expr::Literal(..) => true,
             Expr::Column(column) => read.field_with_name(&column.name).is_ok_and(|field| {
-                let (of, is_plain) =
-                    (field.data_type(), self.get_column_default(&column.name).is_none());
+                let of = field.data_type();
+                let is_plain = self.get_column_default(&column.name).is_none();
                 of.is_integer() || is_plain && (of.is_temporal() || of.is_string())
             }),
             Expr::BinaryExpr(e) => {
@@ -114,7 +114,8 @@ impl Guarded {
 
     /// Returns the names of the policies that have lost their meaning, and so admit no row.
     async fn broken_policies(&self, planner: &Planner) -> Result<Vec<String>, Error> {
-        let (table, mut broken) = (&self.protection.address.1, Vec::new());
+        let table = &self.protection.address.1;
+        let mut broken = Vec::new();
         for (name, policy) in self.protection.policies.as_deref().unwrap_or_default() {
             let checked =
                 binding::require_bound(planner, &self.rights.rules, policy, table, &self.schema);
@@ -165,7 +166,9 @@ impl Guarded {
         let mut scope = self.scope.clone();
         scope.version = scope.resources.version()?;
         scope.overlay = Overlay::new(None, scope.overlay.partitions, false);
-        (scope.views, scope.definitions, scope.search) = (Default::default(), None, search(None));
+        scope.views = Default::default();
+        scope.definitions = None;
+        scope.search = search(None);
         // The reader's time zone or date style must not move a policy's bounds.
         let user = scope.session_settings.user.clone();
         scope.session_settings = Arc::default();
@@ -261,7 +264,8 @@ impl fmt::Debug for Visible {
 
 impl Visible {
     fn with_nulls(&self, batch: &RecordBatch) -> DfResult<RecordBatch> {
-        let (mut read, mut columns) = (batch.columns().iter(), Vec::new());
+        let mut read = batch.columns().iter();
+        let mut columns = Vec::new();
         for (field, is_masked) in self.schema.fields().iter().zip(&self.masked) {
             columns.push(match (!is_masked).then(|| read.next()).flatten() {
                 Some(values) => cast(values, field.data_type())?,
@@ -291,7 +295,9 @@ impl PartitionStream for Visible {
     }
 
     fn execute(&self, _: Arc<TaskContext>) -> SendableRecordBatchStream {
-        let (planner, planned, own) = (self.planner.clone(), self.planned.clone(), self.clone());
+        let planner = self.planner.clone();
+        let planned = self.planned.clone();
+        let own = self.clone();
         let rows = async move { planner.run(planned).await }.boxed().try_flatten_stream();
         let rows =
             rows.map(move |batch| own.with_nulls(&batch.map_err(|e| own.without_values(e))?));

@@ -24,11 +24,12 @@ struct Hidden {
 }
 
 async fn hidden(scope: &Scope, rights: &Arc<Rights>, index: &SearchIndex) -> Result<Hidden, Error> {
-    let (layer, name) = (index.layer, index.table.as_str());
+    let layer = index.layer;
+    let name = index.table.as_str();
     if layer == Layer::Silver {
         scope.access.require("silver", name)?;
-        let (address, columns) =
-            (("silver".to_owned(), name.to_owned()), scope.table_schema(layer, name)?);
+        let address = ("silver".to_owned(), name.to_owned());
+        let columns = scope.table_schema(layer, name)?;
         let own = protect(scope, rights, layer, address, &columns, None)?;
         return Ok(Hidden { has_rows: own.policies.is_some(), columns: own.masked });
     }

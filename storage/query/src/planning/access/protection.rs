@@ -59,7 +59,8 @@ pub(crate) fn guarded<'a>(
         let address = scope.address(layer, name)?;
         scope.require_granted(&address)?;
         let is_mart = matches!(layer, Layer::Gold | Layer::Platinum);
-        let (free, is_stored) = (scope.unrestricted(), scope.find(layer, name)?.is_some());
+        let free = scope.unrestricted();
+        let is_stored = scope.find(layer, name)?.is_some();
         let (rows, stored): (Arc<dyn TableProvider>, _) = if layer == Layer::Silver && !is_stored {
             // History is computed from all changes, so that a hidden one still ends a period.
             let sql = format!("SELECT * FROM silver.{}", quote::identifier(name));
@@ -106,10 +107,11 @@ pub(super) fn protect(
     columns: &Schema,
     derivation: Option<Derivation>,
 ) -> Result<Protection, Error> {
-    let (schema, name) = (address.0.as_str(), address.1.as_str());
+    let schema = address.0.as_str();
+    let name = address.1.as_str();
     let own = &scope.access.inherited | &rights.on_table(schema, name);
-    let (mut masks, bypasses) =
-        (Masks::new(scope, rights, &own), own.contains(&Privilege::BypassRls));
+    let mut masks = Masks::new(scope, rights, &own);
+    let bypasses = own.contains(&Privilege::BypassRls);
     let refuse = |why: &str| denied(&format!("table {schema}.{name}"), why);
     let mut is_incomplete = name.starts_with(QUERY_SEED)
         || derivation.as_ref().is_some_and(|found| found.is_incomplete);
@@ -147,7 +149,8 @@ pub(super) fn protect(
         return Err(refuse("its values cannot be traced, so it requires UNMASK and BYPASSRLS"));
     }
     let is_traceable = lacking(&own, Privilege::Trace).is_empty();
-    let (mut masked, table_masks) = (BTreeMap::new(), TableMasks::new(rights, &own));
+    let mut masked = BTreeMap::new();
+    let table_masks = TableMasks::new(rights, &own);
     let has_ctid = layer == Layer::Gold && scope.shows_ctid_of(&key(Some(schema), name))?;
     let seeded = scope.seeded_table(&address)?;
     let own_mask = |column: &str| match &seeded {

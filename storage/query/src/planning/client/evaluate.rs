@@ -63,7 +63,8 @@ impl<'a> CallContext<'a> {
 
     /// Looks up a schema by OID or name.
     pub(crate) fn schema(&self, value: &ScalarValue) -> DfResult<Option<String>> {
-        let (oid, name) = (as_integer(value), as_string(value));
+        let oid = as_integer(value);
+        let name = as_string(value);
         let is_it = |s: &String| {
             Some(schema_oid(s)) == oid || name.iter().any(|n| n == s || parts(n) == [s.as_str()])
         };
@@ -80,7 +81,8 @@ impl<'a> CallContext<'a> {
 
     /// Looks up a key by the OID or name of its index.
     pub(crate) fn index(&self, value: &ScalarValue) -> DfResult<Option<&Key>> {
-        let (oid, name) = (as_integer(value), parts(&as_string(value).unwrap_or_default()));
+        let oid = as_integer(value);
+        let name = parts(&as_string(value).unwrap_or_default());
         let mut all = self.keys()?.iter().filter(|key| key.index.is_some());
         Ok(match name.as_slice() {
             _ if oid.is_some() => all.find(|key| key.index_oid() == oid),
@@ -88,7 +90,8 @@ impl<'a> CallContext<'a> {
                 all.find(|key| key.name == *name && same_schema(&key.table.schema, schema))
             }
             [name] => {
-                let (path, named) = (SearchPath::of(self.scope), all.filter(|k| k.name == *name));
+                let path = SearchPath::of(self.scope);
+                let named = all.filter(|k| k.name == *name);
                 let ranked = named.filter_map(|key| Some((path.rank(&key.table.schema)?, key)));
                 ranked.min_by_key(|(rank, _)| *rank).map(|(_, key)| key)
             }
@@ -205,7 +208,8 @@ impl ScalarUDFImpl for InfoFunction {
     }
 
     fn return_type(&self, types: &[DataType]) -> DfResult<DataType> {
-        let (min_args, max_args) = (self.function.arguments.start(), self.function.arguments.end());
+        let min_args = self.function.arguments.start();
+        let max_args = self.function.arguments.end();
         if !self.function.arguments.contains(&types.len()) {
             let wanted = if min_args == max_args {
                 min_args.to_string()

@@ -231,7 +231,8 @@ pub(super) fn catalog_functions() -> Vec<Function> {
             text(format!("{};", qualified.as_ref().unwrap_or(&view.sql)))
         }),
         one("pg_get_constraintdef", 1..=2, Utf8, |a, args| {
-            let (known, oid) = (a.known()?, as_integer(first(args)));
+            let known = a.known()?;
+            let oid = as_integer(first(args));
             let key = a.keys()?.iter().find(|key| Some(key.oid) == oid);
             maybe(key.and_then(|key| constraints::definition(known, key, is_true(args, 1))))
         }),

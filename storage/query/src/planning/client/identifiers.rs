@@ -20,7 +20,9 @@ pub(super) fn is_reserved(word: &str) -> bool {
 
 /// Splits a qualified name such as `"My schema".sale`, folding unquoted parts to lower case.
 pub(super) fn parts(written: &str) -> Vec<String> {
-    let (mut out, mut part, mut is_quoted) = (Vec::new(), String::new(), false);
+    let mut out = Vec::new();
+    let mut part = String::new();
+    let mut is_quoted = false;
     let mut rest = written.trim().chars().peekable();
     while let Some(c) = rest.next() {
         match c {

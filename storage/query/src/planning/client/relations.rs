@@ -357,7 +357,8 @@ pub(super) fn relations_including(
             Some(key) => scope.is_granted(Layer::Gold, key),
             None => scope.access.rights.is_none(),
         };
-        let (schema, name) = (own.schema.clone(), own.sequence.name.clone());
+        let schema = own.schema.clone();
+        let name = own.sequence.name.clone();
         if is_granted && only.is_none_or(|only| only == name) {
             out.push(new(oid_of(&schema, &name), &schema, &name, Source::Sequence(Box::new(own))));
         }

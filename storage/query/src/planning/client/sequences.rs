@@ -157,7 +157,8 @@ fn named_by(scope: &Scope, views: &Views, value: &ScalarValue) -> Result<Placed,
     if let Some(text) = value.try_as_str().flatten() {
         return find_sequence(scope, views, text);
     }
-    let (oid, all) = (integer(value)?, relations(scope)?);
+    let oid = integer(value)?;
+    let all = relations(scope)?;
     let relation = all.iter().find(|relation| Some(relation.oid) == oid);
     let found = relation.and_then(|own| views.sequence_at(&own.schema, &own.name));
     found.ok_or_else(|| no_sequence(&value.to_string()))
@@ -192,7 +193,8 @@ impl SequenceFunction {
         if count == 0 || arguments.iter().any(ScalarValue::is_null) {
             return Ok(vec![None; count]);
         }
-        let (views, access) = (scope.saved_views()?, &scope.session_settings.sequences);
+        let views = scope.saved_views()?;
+        let access = &scope.session_settings.sequences;
         // Lineage runs a table's query again, and recognizes generated columns by their new values.
         if views.provenance.is_some() {
             let invented = |_| Some((Uuid::new_v4().as_u128() % 32_767) as i64);
@@ -273,7 +275,8 @@ impl ScalarUDFImpl for SequenceFunction {
         let is_constant = args.args.iter().all(|own| matches!(own, ColumnarValue::Scalar(_)));
         let mut values = Vec::with_capacity(args.number_rows);
         while values.len() < args.number_rows {
-            let (arguments, mut end) = (row(values.len())?, values.len() + 1);
+            let arguments = row(values.len())?;
+            let mut end = values.len() + 1;
             while end < args.number_rows && (is_constant || row(end)? == arguments) {
                 end += 1;
             }

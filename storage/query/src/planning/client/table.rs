@@ -101,7 +101,8 @@ impl TableProvider for MetaProvider {
         filters: &[Expr],
         _limit: Option<usize>,
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
-        let (table, scope) = (self.table, self.scope.clone());
+        let table = self.table;
+        let scope = self.scope.clone();
         if table.is_empty() {
             return Ok(MemorySourceConfig::try_new_exec(
                 &[vec![]],

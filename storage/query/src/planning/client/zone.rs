@@ -56,7 +56,8 @@ pub fn time_zone(text: &str) -> Result<Option<Arc<str>>, String> {
 /// Parses `+02:00`, `-5` or `5.5` into minutes east of UTC.
 fn offset(text: &str) -> Option<i64> {
     if let Some((hours, minutes)) = text.split_once(':') {
-        let (hours, minutes): (i64, i64) = (hours.parse().ok()?, minutes.parse().ok()?);
+        let hours: i64 = hours.parse().ok()?;
+        let minutes: i64 = minutes.parse().ok()?;
         let east = hours.abs() * 60 + minutes;
         return (hours.abs() < 16 && (0..60).contains(&minutes))
             .then_some(if text.starts_with('-') { -east } else { east });
@@ -140,7 +141,8 @@ impl Default for CastToLocalTime {
 impl CastToLocalTime {
     fn read(&self, mut expr: Expr, schema: &DFSchema) -> DfResult<Transformed<Expr>> {
         let Expr::Cast(inner) = &mut expr else { return Ok(Transformed::no(expr)) };
-        let (wanted, own) = (inner.field.data_type(), inner.expr.get_type(schema)?);
+        let wanted = inner.field.data_type();
+        let own = inner.expr.get_type(schema)?;
         match (wanted, own) {
             (DataType::Timestamp(_, None), DataType::Timestamp(_, Some(zone))) => {
                 let instant = cast(
@@ -165,7 +167,8 @@ impl AnalyzerRule for CastToLocalTime {
             return Ok(plan);
         }
         let read = plan.transform_up_with_subqueries(|node| {
-            let (schema, names) = (merge_schema(&node.inputs()), NamePreserver::new(&node));
+            let schema = merge_schema(&node.inputs());
+            let names = NamePreserver::new(&node);
             node.map_expressions(|expr| {
                 let name = names.save(&expr);
                 let read = expr.transform_up(|expr| self.read(expr, &schema))?;

@@ -123,7 +123,8 @@ impl Connection {
     async fn control(self, commands: Commands) -> DfResult<Reports> {
         let headers = self.channels.headers();
         if self.node == self.channels.own {
-            let (worker, commands) = (self.channels.local()?, commands.map(Ok).boxed());
+            let worker = self.channels.local()?;
+            let commands = commands.map(Ok).boxed();
             return worker.coordinator_channel(headers, commands).boxed().await;
         }
         self.channels.remote(self.node)?.coordinator_channel(headers, commands).await
@@ -149,7 +150,8 @@ impl Connection {
 #[async_impl]
 impl WorkerChannel for Connection {
     async fn coordinator_channel(&mut self, _: HeaderMap, commands: Commands) -> DfResult<Reports> {
-        let (node, failures) = (self.node, self.channels.failures.clone());
+        let node = self.node;
+        let failures = self.channels.failures.clone();
         let report = move |e: DataFusionError| {
             if let Some(failures) = &failures {
                 // The first failure suffices.
@@ -169,7 +171,8 @@ impl WorkerChannel for Connection {
         metrics: ExecutionPlanMetricsSet,
         context: &Arc<TaskContext>,
     ) -> DfResult<Vec<Batches>> {
-        let (node, mut streams) = (self.node, Vec::new());
+        let node = self.node;
+        let mut streams = Vec::new();
         for partition in request.target_partition_start..request.target_partition_end {
             let request = ExecuteTaskRequest {
                 task_key: request.task_key,

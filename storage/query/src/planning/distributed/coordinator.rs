@@ -105,7 +105,8 @@ impl Query {
 
     /// Plans the stages. The error explains why the query must run on one node.
     pub async fn stage(&self, plan: &LogicalPlan, local: &Plan) -> DfResult<Staged> {
-        let (planner, nodes) = (&self.planner, self.nodes(local));
+        let planner = &self.planner;
+        let nodes = self.nodes(local);
         if nodes.len() < 2 {
             return not_impl_err!("no other node is available");
         }
@@ -130,7 +131,8 @@ impl Query {
 
     /// Starts the stages. Returns the running plan and its rows, whose errors are [`Failure`]s.
     pub fn launch(&self, staged: Staged) -> DfResult<(Plan, SendableRecordBatchStream)> {
-        let (planner, resources) = (&self.planner, &self.planner.scope.resources);
+        let planner = &self.planner;
+        let resources = &self.planner.scope.resources;
         let ticket = Ticket::new(planner, staged.id, staged.keys);
         let running = join(resources, &ticket).map_err(external)?;
         let (report, mut failures) = mpsc::channel(1);
@@ -163,7 +165,8 @@ impl Query {
             match self.stage(&self.plan, &self.local).boxed().await {
                 Ok(staged) => self.run(staged),
                 Err(e) => {
-                    let (tenant, reason) = (self.planner.scope.tenant, stages::reason(&e));
+                    let tenant = self.planner.scope.tenant;
+                    let reason = stages::reason(&e);
                     tracing::info!(target: log::DISTRIBUTED_COORDINATOR, %tenant, %reason, "running a query on one node");
                     count("local");
                     self.start_local()
@@ -174,7 +177,8 @@ impl Query {
 
     fn run(self, staged: Staged) -> DfResult<SendableRecordBatchStream> {
         let reserved = self.planner.state.runtime_env().memory_pool.reserved();
-        let (schema, (_, rows)) = (self.local.schema(), self.launch(staged)?);
+        let schema = self.local.schema();
+        let (_, rows) = self.launch(staged)?;
         let mut rows = rows
             .try_filter(|batch| ready(batch.num_rows() > 0))
             .map_err(|e| Failure::of(&e))

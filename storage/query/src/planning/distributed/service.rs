@@ -65,7 +65,8 @@ async fn serve(resources: Resources, request: Request<Body>) -> Result<Response<
     let is_coordinator = request.uri().path().ends_with("/CoordinatorChannel");
     let response = running.worker.clone().into_worker_server().call(request);
     let Ok(response) = response.await;
-    let (query, threads) = (is_coordinator.then_some(running), Handle::current());
+    let query = is_coordinator.then_some(running);
+    let threads = Handle::current();
     Ok(response.map(|body| Body::new(Reply { body, threads, _query: query })))
 }
 

@@ -72,7 +72,8 @@ pub(super) fn cut(
     let mut cutter =
         Cutter { codec, tasks: nodes.len(), is_forced, keys: Vec::new(), notes: BTreeSet::new() };
     let placed = cutter.place(&plan);
-    let (id, head) = (Uuid::new_v4(), cutter.on_coordinator(&placed)?);
+    let id = Uuid::new_v4();
+    let head = cutter.on_coordinator(&placed)?;
     let Cutter { codec, keys, notes, .. } = cutter;
     if Arc::ptr_eq(&head, &plan) {
         return not_impl_err!(
@@ -99,7 +100,8 @@ fn number_stages(plan: Plan, id: Uuid) -> DfResult<Plan> {
         let mut stage = boundary.input_stage().clone();
         if let Stage::Local(stage) = &mut stage {
             count += 1;
-            (stage.query_id, stage.num) = (id, count);
+            stage.query_id = id;
+            stage.num = count;
         }
         let numbered: Plan = boundary.with_input_stage(stage)?;
         Ok(Transformed::yes(numbered))
@@ -239,7 +241,8 @@ impl Cutter {
         let indices: Vec<usize> = (0..rows.schema().fields().len()).collect();
         let columns: Vec<ProjectionExpr> =
             ProjectionExprs::from_indices(&indices, &rows.schema()).iter().cloned().collect();
-        let (mut extended, mut computed) = (columns.clone(), Vec::<PhysicalExprRef>::new());
+        let mut extended = columns.clone();
+        let mut computed = Vec::<PhysicalExprRef>::new();
         for key in keys {
             let name = format!("__key_{}", extended.len());
             computed.push(Arc::new(Column::new(&name, extended.len())));

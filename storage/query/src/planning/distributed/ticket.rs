@@ -19,7 +19,8 @@ const PLAN_FORMAT: u32 = 2;
 
 /// Hashes and aggregate states are compatible only within one build.
 fn build() -> String {
-    let (version, engine) = (lakewright_proto::version!(), datafusion::DATAFUSION_VERSION);
+    let version = lakewright_proto::version!();
+    let engine = datafusion::DATAFUSION_VERSION;
     let arch = std::env::consts::ARCH;
     format!("version {version} with DataFusion {engine} and plan format {PLAN_FORMAT} on {arch}")
 }
@@ -59,7 +60,9 @@ impl Ticket {
             let message = format!("it runs {}, but the query requires {}", build(), self.build);
             return Err(Error::new(ErrorCode::Unavailable, message));
         }
-        let (zone, timeout, now_us) = (self.zone.clone(), Some(self.timeout), Some(self.now_us));
+        let zone = self.zone.clone();
+        let timeout = Some(self.timeout);
+        let now_us = Some(self.now_us);
         let session_settings = SessionSettings { zone, timeout, ..SessionSettings::default() };
         let request = SessionRequest { session_settings, now_us, ..SessionRequest::default() };
         let mut planner = Planner::open(resources, self.tenant, request)?;

@@ -36,7 +36,8 @@ pub(super) fn join(resources: &Resources, ticket: &Ticket) -> Result<Arc<Running
 }
 
 fn start(planner: &Planner, ticket: &Ticket) -> DfResult<Running> {
-    let (alive, cancel) = (watch::Sender::new(()), CancelGuard::default());
+    let alive = watch::Sender::new(());
+    let cancel = CancelGuard::default();
     let limits = Limits {
         share: planner.share(),
         disk: planner.disk.clone(),

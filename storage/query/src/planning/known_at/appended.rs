@@ -78,7 +78,8 @@ impl Appended {
         // Only repacked files store a version with each row.
         let added = coalesce(vec![ident(ADDED), ident(FILE_VERSION)]);
         columns.push(added.clone().alias(ADDED));
-        let (first, last) = (lit(*versions.start() as i64), lit(*versions.end() as i64));
+        let first = lit(*versions.start() as i64);
+        let last = lit(*versions.end() as i64);
         scan.filter(added.between(first, last))?.project(columns)?.alias("added")
     }
 }

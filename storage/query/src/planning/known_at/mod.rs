@@ -50,7 +50,8 @@ pub(crate) fn known_at(planner: &Planner, at: i64) -> Result<Planner, Error> {
 pub(crate) fn known_at_with_clock(caller: &Planner, at: i64, now: i64) -> Result<Planner, Error> {
     let present = self::present(&caller.scope)?.max(now_us());
     if at > present + CLOCK_TOLERANCE {
-        let (at, present) = (instant(at), instant(present));
+        let at = instant(at);
+        let present = instant(present);
         let message = format!("the instant {at} is in the future; it is now {present}");
         return Err(Error::new(ErrorCode::InvalidArgument, message));
     }

@@ -29,7 +29,8 @@ pub(super) async fn rows_at(
     changes: &Appended,
     cut: u64,
 ) -> DfResult<LogicalPlanBuilder> {
-    let (earlier, later) = (0..=cut, cut + 1..=scope.version);
+    let earlier = 0..=cut;
+    let later = cut + 1..=scope.version;
     let undone = changes.rows(&later);
     // Replaying needs all changes, and would restore rows that have expired.
     let is_whole = scope.catalog.view().last_expiry(table).map_err(external)?.is_none();
@@ -57,7 +58,9 @@ pub(super) async fn rows_at(
 
 /// Plans a stored table at the session's version.
 pub(super) async fn current(scope: &Scope, table: &Table) -> DfResult<LogicalPlanBuilder> {
-    let (catalog, table, version) = (scope.catalog.clone(), table.clone(), scope.version);
+    let catalog = scope.catalog.clone();
+    let table = table.clone();
+    let version = scope.version;
     let snapshot = in_catalog(move || catalog.view().daily_snapshot(&table, version)).await;
     let table = snapshot.and_then(|s| SnapshotTable::new(s, scope.tenant, scope.deletes.clone()));
     LogicalPlanBuilder::scan("live", provider_as_source(Arc::new(table.map_err(external)?)), None)

@@ -57,7 +57,8 @@ fn known(states: &SilverStates, changes: TableId, version: u64) -> Option<u64> {
 /// Returns the first later version that added a row to a change table, or `u64::MAX`.
 async fn next_change(scope: &Scope, changes: TableId, version: u64) -> Result<u64, Error> {
     let table = scope.catalog.view().table(changes)?;
-    let (changes, later) = (Appended::open(scope, table).await?, version + 1..=scope.version);
+    let changes = Appended::open(scope, table).await?;
+    let later = version + 1..=scope.version;
     if changes.rows(&later) == 0 {
         return Ok(u64::MAX);
     }

@@ -54,7 +54,8 @@ impl Substitute for PastTables {
 
 impl PastTables {
     async fn resolve(&self, layer: Layer, name: &str) -> Result<Option<Relation>, Error> {
-        let (scope, at) = (&self.planner.scope, self.at);
+        let scope = &self.planner.scope;
+        let at = self.at;
         let base = (layer == Layer::Silver).then(|| name.trim_end_matches("__changes"));
         if self.only.is_some() && self.only.as_deref() != base {
             return Ok(None);
@@ -190,7 +191,8 @@ impl PastTables {
 fn failing(field: &Field, error: Error) -> Expr {
     let fail =
         move |_: &[ColumnarValue]| -> DfResult<ColumnarValue> { Err(external(error.clone())) };
-    let (arguments, result) = (vec![DataType::Utf8], field.data_type().clone());
+    let arguments = vec![DataType::Utf8];
+    let result = field.data_type().clone();
     deferred(create_udf(UNKNOWN_COLUMN, arguments, result, Volatility::Volatile, Arc::new(fail)))
         .call(vec![lit(field.name().as_str())])
         .alias(field.name())

@@ -94,7 +94,8 @@ pub(crate) async fn column_lineage(
     planner: &Planner,
     planned: &Planned,
 ) -> Result<ColumnLineage, Error> {
-    let (schema, planned) = (planner.schema(planned).await?, planned.clone());
+    let schema = planner.schema(planned).await?;
+    let planned = planned.clone();
     planner
         .run_on_query_pool(Box::pin(async move {
             let mut walk = Walk::default();
@@ -200,8 +201,8 @@ impl Walk {
         let schema = scan.source.schema();
         let provider = source_as_provider(&scan.source).ok();
         let provider = provider.as_ref().map(|p| p.as_ref() as &dyn Any);
-        let (computed, mut table) =
-            (provider.and_then(|p| p.downcast_ref::<Computed>()), table_of(scan));
+        let computed = provider.and_then(|p| p.downcast_ref::<Computed>());
+        let mut table = table_of(scan);
         if let Some(trace) = &mut self.trace {
             let system = provider.and_then(|p| p.downcast_ref::<SystemProvider>());
             table = table.or(system.map(|system| (Layer::System, system.name().to_owned())));
@@ -266,7 +267,8 @@ impl Walk {
 
     fn origins(&mut self, expr: &Expr, role: Role) -> Result<Origins> {
         // An explicit stack, because a long sum is a deep tree.
-        let (mut found, mut open) = (Origins::new(), vec![(expr, role)]);
+        let mut found = Origins::new();
+        let mut open = vec![(expr, role)];
         while let Some((expr, role)) = open.pop() {
             let own = match expr {
                 _ if self.trace.is_some() && counts_columns(expr) => continue,

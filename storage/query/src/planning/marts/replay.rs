@@ -58,7 +58,8 @@ fn state_of<'a>(
             return Ok(state);
         }
         let shape = shape::shape(reader, pack, mart).await?;
-        let (scope, mut digest) = (reader.of_mart(pack, mart), DefaultHasher::new());
+        let scope = reader.of_mart(pack, mart);
+        let mut digest = DefaultHasher::new();
         let now = scope.overlay.now_us;
         (&key, now.div_euclid(DAY_US), at.div_euclid(DAY_US)).hash(&mut digest);
         if !shape.is_repeatable {

@@ -47,7 +47,8 @@ pub(crate) async fn plan(
         return planner.plan(sql).await;
     };
     let scope = &planner.scope;
-    let (shapes, key) = (Arc::clone(&scope.resources.shapes), (scope.tenant, key));
+    let shapes = Arc::clone(&scope.resources.shapes);
+    let key = (scope.tenant, key);
     let reuse = Arc::new(Reuse { shapes, key, providers, stage: "optimized" });
     let own = Arc::clone(&reuse);
     if let Some(known) = reuse.shapes.plans.get(&key) {
@@ -184,7 +185,8 @@ fn reusable_size(plan: &LogicalPlan, providers: &Providers) -> Option<usize> {
         None => source_as_provider(&scan.source)
             .is_ok_and(|table| (table.as_ref() as &dyn Any).is::<CteWorkTable>()),
     };
-    let (mut is_reusable, mut columns) = (true, 0);
+    let mut is_reusable = true;
+    let mut columns = 0;
     let walk = plan.apply_with_subqueries(|node| {
         columns += 1 + node.schema().fields().len();
         if let LogicalPlan::TableScan(scan) = node {

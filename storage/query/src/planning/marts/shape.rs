@@ -218,7 +218,8 @@ async fn empty_mart(
     mart: &Mart,
     name: &str,
 ) -> Result<Relation, Error> {
-    let (layer, mut fields) = (mart.layer, gold_columns());
+    let layer = mart.layer;
+    let mut fields = gold_columns();
     let shape = self::shape(scope, pack, mart).await?;
     if layer == Layer::Gold && shape.schema.index_of(days::COLUMN).is_err() {
         fields.push(Field::new(days::COLUMN, DataType::Date32, true));
@@ -295,7 +296,8 @@ fn with_build_columns(scope: &Scope, layer: Layer, planned: &Planned) -> Result<
 
 /// Returns the columns of a built-in mart. Tests prove that its plan can be optimized.
 async fn builtin_columns(caller: &Planner, planned: &Planned) -> Result<SchemaRef, Error> {
-    let (planner, planned) = (caller.clone(), planned.clone());
+    let planner = caller.clone();
+    let planned = planned.clone();
     let columns = caller.run_on_query_pool(Box::pin(async move {
         let mut digest = std::hash::DefaultHasher::new();
         planned.plan().hash(&mut digest);

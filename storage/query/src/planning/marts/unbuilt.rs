@@ -22,9 +22,10 @@ pub(crate) async fn why_unbuilt(
     }
     let due = "its first build is pending"
         .advise("; `{}` builds it now", [Step::RebuildMart.on(&mart.name)]);
-    let (mut pending, mut marts) =
-        (vec![(Arc::clone(pack), mart.clone())], vec![mart.name.clone()]);
-    let (mut tables, mut has_rows) = (Vec::new(), false);
+    let mut pending = vec![(Arc::clone(pack), mart.clone())];
+    let mut marts = vec![mart.name.clone()];
+    let mut tables = Vec::new();
+    let mut has_rows = false;
     let mut failures = scope.catalog.view().scan::<Alerts>(&scope.tenant)?;
     failures.retain(|(_, alert)| alert.kind == "mart_failed");
     while let Some((pack, mart)) = pending.pop() {

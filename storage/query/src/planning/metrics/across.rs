@@ -42,7 +42,8 @@ pub(super) fn aggregate(
     let mut columns = vec![keys.to_vec(); branches.len()];
     let mut functions = Vec::new();
     for (at, owner) in owners.into_iter().enumerate() {
-        let (name, value) = (format!("__shared{at}"), branches[owner].1.remove(0));
+        let name = format!("__shared{at}");
+        let value = branches[owner].1.remove(0);
         let null =
             lit(ScalarValue::try_from(value.get_type(branches[owner].0.schema().as_ref())?)?);
         for (branch, list) in columns.iter_mut().enumerate() {

@@ -85,7 +85,8 @@ impl<'a> Grouping<'a> {
             set.dedup();
         }
         let keys = written.iter().map(|key| selection.resolve(key)).collect::<DfResult<_>>()?;
-        let (mut outputs, mut calls) = (Vec::new(), Vec::new());
+        let mut outputs = Vec::new();
+        let mut calls = Vec::new();
         for written in &aggregate.aggr_expr {
             let resolved = selection.resolve(written)?;
             let (Expr::AggregateFunction(written), Expr::AggregateFunction(call)) =

@@ -58,7 +58,8 @@ async fn cell(planner: &Planner, ask: &Bound, metric: &str) -> Result<MetricCell
     let written = planner.logical_plan(&ask.select(&[metric.to_owned()], Sort::Defined)?).await?;
     let value = super::expand_metrics(planner, written.clone()).await?;
     let rows = contributing(planner, &written, measure).await.map_err(|e| query_error(&e))?;
-    let (expression, timing) = (&measure.metric.expression, measure.metric.timing);
+    let expression = &measure.metric.expression;
+    let timing = measure.metric.timing;
     let definition =
         if timing.is_plain() { expression.clone() } else { format!("{expression} [{timing}]") };
     Ok(MetricCell { value, rows: Planned::new(rows), definition })
@@ -105,7 +106,8 @@ async fn contributing(
 
     let timeline = Timeline { planner, selection: &selection, rows: &rows, peers: Vec::new() };
     let is_timed = time::is_timed(measure);
-    let (mut timings, mut parts) = (Vec::new(), Vec::new());
+    let mut timings = Vec::new();
+    let mut parts = Vec::new();
     for part in measure.formula().parts() {
         let own = rows::condition(part).map(|sql| rows.value(&sql)).transpose()?;
         let in_period = is_timed

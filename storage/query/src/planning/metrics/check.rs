@@ -25,7 +25,8 @@ pub(crate) fn check_metrics<'a>(
 }
 
 async fn check(planner: &Planner, candidate: &LoadedPack) -> Result<Vec<PackFault>, Error> {
-    let (scope, pack) = (&planner.scope, &candidate.pack);
+    let scope = &planner.scope;
+    let pack = &candidate.pack;
     let definitions = super::current_definitions(scope)?;
     let mut models = definitions.models.clone();
     models.retain(|model| is_affected(model, pack));

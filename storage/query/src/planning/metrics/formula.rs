@@ -258,7 +258,8 @@ impl<'a> Calls<'a> {
         or_zero: bool,
         filter: Option<&Expr>,
     ) -> DfResult<Operand> {
-        let (mut arguments, mut is_float) = (Vec::new(), false);
+        let mut arguments = Vec::new();
+        let mut is_float = false;
         for operand in operands {
             let operand = self.formula(operand, or_zero, filter)?;
             arguments.push(operand.0);
@@ -280,7 +281,8 @@ impl<'a> Calls<'a> {
         let filter = conjunction(condition.into_iter().chain(filter.cloned().map(Expr::is_true)));
         let of = value.get_type(rows.plan.schema().as_ref())?;
         let mut add = |name: &str, arguments: Vec<Expr>, distinct: bool| -> DfResult<Expr> {
-            let (function, filter) = (self.planner.state.udaf(name)?, filter.clone().map(Box::new));
+            let function = self.planner.state.udaf(name)?;
+            let filter = filter.clone().map(Box::new);
             let call =
                 AggregateFunction::new_udf(function, arguments, distinct, filter, Vec::new(), None);
             Ok(self.add(call, Some(part)))

@@ -161,7 +161,8 @@ pub(super) fn no_model(definitions: &Definitions, name: &str) -> Error {
 
 /// Hashes everything on which a model's column types depend.
 fn fingerprint(scope: &Scope, model: &Arc<Model>, all: &Definitions) -> Result<u128, Error> {
-    let (mut hash, calendar) = (Xxh3::new(), &all.calendar);
+    let mut hash = Xxh3::new();
+    let calendar = &all.calendar;
     // The cached table keeps the model alive, so its address is not reused.
     hash.update(format!("{} {:p} {calendar:?}", scope.tenant, Arc::as_ptr(model)).as_bytes());
     for loaded in scope.packs()?.iter() {

@@ -191,7 +191,8 @@ fn with_time(
     needs: &Needs,
     instant: Option<i64>,
 ) -> DfResult<LogicalPlan> {
-    let (model, calendar) = (&rows.model, &selection.table.calendar);
+    let model = &rows.model;
+    let calendar = &selection.table.calendar;
     let mut plan = rows.plan.clone();
     let mut columns = outputs(&plan);
     if let Some(time) = needs.time(model) {
@@ -370,7 +371,9 @@ fn mentions(sql: &str, column: &str) -> bool {
 
 /// Joins a table that is grouped by the join key, so that rows cannot multiply.
 fn join_clause(join: &Join, at: usize) -> String {
-    let (mut items, mut keys, mut on) = (Vec::new(), Vec::new(), Vec::new());
+    let mut items = Vec::new();
+    let mut keys = Vec::new();
+    let mut on = Vec::new();
     for (key, (theirs, ours)) in join.on.iter().enumerate() {
         items.push(format!("t.{} AS __on{at}_{key}", quote::identifier(theirs)));
         keys.push(format!("t.{}", quote::identifier(theirs)));

@@ -116,9 +116,11 @@ fn without_join(
     if !is_unique(top, &matched.keys().copied().collect()) {
         return Ok(None);
     }
-    let (mut columns, mut needed) = (Vec::new(), conditions.clone());
+    let mut columns = Vec::new();
+    let mut needed = conditions.clone();
     for (at, name) in join.schema.columns().into_iter().enumerate() {
-        let (column, of) = (Expr::Column(name.clone()), join.schema.field(at).data_type());
+        let column = Expr::Column(name.clone());
+        let of = join.schema.field(at).data_type();
         needed.extend(used.contains(&at).then(|| column.clone()));
         let value = match position(&column).map(|at| matched.get(&at)) {
             None => column,
@@ -147,7 +149,8 @@ fn equated(condition: &Expr) -> Option<(&Expr, &Expr)> {
     match op {
         Operator::Eq | Operator::IsNotDistinctFrom => Some((left.as_ref(), right.as_ref())),
         Operator::Or => [(left, right), (right, left)].into_iter().find_map(|(equal, nulls)| {
-            let ((a, b), tests) = (equated(equal)?, split_conjunction(nulls));
+            let (a, b) = equated(equal)?;
+            let tests = split_conjunction(nulls);
             let is_null = |e: &Expr| tests.iter().any(|test| **test == e.clone().is_null());
             (is_null(a) && is_null(b)).then_some((a, b))
         }),

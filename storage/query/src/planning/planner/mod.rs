@@ -180,7 +180,8 @@ impl Planner {
             }
             DfStatement::Reset(_) => return Err(read_only_error("RESET")),
         };
-        let (mut state, mut tables) = (None, Tables::default());
+        let mut state = None;
+        let mut tables = Tables::default();
         if let Some(s) = written {
             limits::check_relations(s)?;
             refuse_updates(s)?;
@@ -347,7 +348,8 @@ impl Planner {
         if let Some(known) = planned.cached_schema() {
             return Ok(known);
         }
-        let (planner, planned) = (self.clone(), planned.clone());
+        let planner = self.clone();
+        let planned = planned.clone();
         self.run_on_query_pool(async move { planned.schema(&planner.state) }.boxed()).await
     }
 }

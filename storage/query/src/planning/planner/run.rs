@@ -93,7 +93,8 @@ impl Planner {
         if !has_join || self.state.config().target_partitions() == 1 {
             return Ok(rows);
         }
-        let (planner, schema) = (self.clone(), rows.schema());
+        let planner = self.clone();
+        let schema = rows.schema();
         let retried = async move {
             match rows.next().await {
                 Some(Err(e)) if matches!(e.find_root(), DataFusionError::ResourcesExhausted(_)) => {
@@ -191,7 +192,8 @@ impl Planner {
     /// Dropping the stream cancels it.
     #[boxed]
     pub(crate) async fn run(&self, planned: Planned) -> Result<QueryStream, Error> {
-        let (planner, stop) = (self.clone(), CancelGuard::default());
+        let planner = self.clone();
+        let stop = CancelGuard::default();
         let watch = stop.watch();
         let begun = async move {
             match planned.each().map(|(_, rows)| rows.num_rows()) {
@@ -218,9 +220,12 @@ impl Planner {
         watch: CancelToken,
     ) -> Result<SendableRecordBatchStream, Error> {
         let schema = client_schema(planned.optimized(&self.state)?.schema().as_arrow());
-        let (planner, result_schema) = (self.clone(), schema.clone());
+        let planner = self.clone();
+        let result_schema = schema.clone();
         let run = move |row| {
-            let (planner, planned, watch) = (planner.clone(), planned.clone(), watch.clone());
+            let planner = planner.clone();
+            let planned = planned.clone();
+            let watch = watch.clone();
             async move {
                 // A search may never yield, so allow other tasks and cancellation to run.
                 tokio::task::yield_now().await;

@@ -124,7 +124,8 @@ fn template(
     client::sequences::register(&mut state).map_err(|e| query_error(&e))?;
     metrics::register(&mut state).map_err(|e| query_error(&e))?;
     let state = Opaque::new(state);
-    let (slug, used) = (slug.to_owned(), Instant::now());
+    let slug = slug.to_owned();
+    let used = Instant::now();
     let base = SessionTemplate { slug, state: state.clone(), disk: disk.clone(), used };
     tenants.insert(tenant, base);
     Ok((state, disk))

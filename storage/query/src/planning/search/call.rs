@@ -175,7 +175,8 @@ impl Call {
 
     /// Returns each parameter's number and, if it is fixed, its type.
     pub fn parameters(&self) -> impl Iterator<Item = (usize, Option<DataType>)> + '_ {
-        let (number, text) = (|| Some(DataType::Int64), || Some(DataType::Utf8));
+        let number = || Some(DataType::Int64);
+        let text = || Some(DataType::Utf8);
         let types = [None, number(), text(), text(), number(), number()];
         self.arguments.iter().zip(types).filter_map(|(argument, of)| match argument {
             Some(Argument::Parameter(number)) => Some((*number, of)),
@@ -245,7 +246,8 @@ fn count(
 ) -> Result<Option<usize>, Error> {
     let read = |value: &ScalarValue| {
         let count = value.to_string().parse().ok().filter(|count| range.contains(count));
-        let (low, high) = (range.start(), range.end());
+        let low = range.start();
+        let high = range.end();
         count.ok_or_else(|| invalid(format!("{name} must be from {low} to {high}")))
     };
     value.map(read).transpose()

@@ -92,7 +92,8 @@ pub(super) async fn expand_searches(
     if calls.0.len() > MAX_SEARCHES {
         return Err(invalid(format!("a statement can contain at most {MAX_SEARCHES} searches")));
     }
-    let (tables, own) = (MemorySchemaProvider::new(), MemoryCatalogProvider::new());
+    let tables = MemorySchemaProvider::new();
+    let own = MemoryCatalogProvider::new();
     for (number, call) in calls.0.into_iter().enumerate() {
         let index = planner.scope.required_index(&call.index).await?;
         let table = Arc::new(Box::pin(SearchTable::new(planner, index, call)).await?);

@@ -155,7 +155,8 @@ impl Searcher {
             if hits.len() == request.limit || is_all {
                 return Ok((hits, rows));
             }
-            (limit, begun) = ((limit * 4).min(MAX_HITS), Instant::now());
+            limit = (limit * 4).min(MAX_HITS);
+            begun = Instant::now();
         }
     }
 
@@ -166,7 +167,8 @@ impl Searcher {
         words: Option<&str>,
         like: Option<&Like>,
     ) -> Result<Option<Vec<f32>>> {
-        let (name, vectors) = (&self.open.definition.name, self.open.index.vectors());
+        let name = &self.open.definition.name;
+        let vectors = self.open.index.vectors();
         let is_needed = request.mode == Mode::Vectors || words.is_none();
         let (model, version) = match &self.open.model {
             Some(model) if request.mode != Mode::Words => model,
@@ -192,8 +194,8 @@ impl Searcher {
             return Ok(Some(stored));
         }
         let Some(words) = words.filter(|words| !words.trim().is_empty()) else { return Ok(None) };
-        let (embedder, tenant) =
-            (self.planner.scope.segments.embedder(), self.planner.scope.tenant);
+        let embedder = self.planner.scope.segments.embedder();
+        let tenant = self.planner.scope.tenant;
         let embedded = async {
             let vector = embedder.embed_query(tenant, model, words).await?;
             let is_same = embedder.version(tenant, model).await? == *version;
@@ -238,7 +240,8 @@ impl Searcher {
         let mut rows = HashSet::new();
         while let Some(batch) = batches.try_next().await? {
             let ids = |at: usize| -> Result<Vec<u64>> {
-                let (first, second) = (texts(&batch, at)?, texts(&batch, at + 1)?);
+                let first = texts(&batch, at)?;
+                let second = texts(&batch, at + 1)?;
                 Ok((0..batch.num_rows()).map(|i| row_id(first.value(i), second.value(i))).collect())
             };
             match among {
@@ -279,7 +282,9 @@ impl Searcher {
         };
         let keys: Vec<&str> = hits.iter().map(|hit| hit.row.1.as_str()).collect();
         let rows = self.look_up(&keys, &hash, columns).await?;
-        let (scopes, keys, hashes) = (texts(&rows, 0)?, texts(&rows, 1)?, texts(&rows, 2)?);
+        let scopes = texts(&rows, 0)?;
+        let keys = texts(&rows, 1)?;
+        let hashes = texts(&rows, 2)?;
         let places: HashMap<u64, usize> =
             (0..rows.num_rows()).map(|i| (row_id(scopes.value(i), keys.value(i)), i)).collect();
         let with_row = hits.into_iter().filter_map(|hit| {
@@ -291,7 +296,8 @@ impl Searcher {
     }
 
     async fn row_like(&self, key: &str) -> Result<Like> {
-        let (scope, index) = (&self.planner.scope, &self.open.definition);
+        let scope = &self.planner.scope;
+        let index = &self.open.definition;
         let mut columns = scope.keys.traits(&scope.catalog, scope.tenant, &index.table)?.words;
         columns
             .retain(|name| index.layer == Layer::Silver && self.rows.schema.index_of(name).is_ok());

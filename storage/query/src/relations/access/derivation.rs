@@ -74,7 +74,8 @@ impl Derivation {
         key: &str,
         rename: impl Fn(&str) -> Option<(String, String)>,
     ) -> Option<Self> {
-        let (mut new, table) = (Self::default(), Source::Table(key.to_owned()));
+        let mut new = Self::default();
+        let table = Source::Table(key.to_owned());
         for (name, origins) in &self.columns {
             let own = origins.iter().filter(|(source, _)| *source == table);
             for (key, column) in own.filter_map(|(_, column)| rename(column)) {

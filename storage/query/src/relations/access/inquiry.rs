@@ -151,7 +151,8 @@ impl Scope {
         address: &Address,
         keyword: &str,
     ) -> Result<bool, Error> {
-        let (schema, name) = (address.0.as_str(), address.1.as_str());
+        let schema = address.0.as_str();
+        let name = address.1.as_str();
         let Some(wanted) = privilege(keyword).filter(|_| holder.can_query()) else {
             return Ok(false);
         };

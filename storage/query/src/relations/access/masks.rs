@@ -169,7 +169,8 @@ impl Scope {
 
     /// Returns the statements that set the stored masks.
     pub(crate) fn mask_statements(&self, rules: &AccessRules) -> Result<BTreeSet<String>, Error> {
-        let (tables, mut all) = (self.catalog.view().tables(self.tenant)?, BTreeSet::new());
+        let tables = self.catalog.view().tables(self.tenant)?;
+        let mut all = BTreeSet::new();
         for mask in &rules.masks {
             let Some(table) = tables.iter().find(|table| Some(table.id) == mask.table) else {
                 all.insert(format!(
@@ -178,7 +179,8 @@ impl Scope {
                 ));
                 continue;
             };
-            let (schema, name) = (decode_schema(&table.name, &table.schema_ipc)?, &table.name);
+            let schema = decode_schema(&table.name, &table.schema_ipc)?;
+            let name = &table.name;
             all.insert(
                 match schema.fields().iter().find(|f| mask.is_on(table.id, f.name(), id_of(f))) {
                     Some(field) => {

@@ -96,7 +96,8 @@ impl Scope {
             if own.is_empty() {
                 own = found.inputs_in(&table, &self.schema_at(&table, build.snapshot)?)?;
             }
-            let (schema, mut names) = (decode_schema(&table.name, &table.schema_ipc)?, Vec::new());
+            let schema = decode_schema(&table.name, &table.schema_ipc)?;
+            let mut names = Vec::new();
             for input in own {
                 let name = match schema.fields().iter().find(|f| id_of(f) == Some(input.id)) {
                     Some(field) => field.name().clone(),
@@ -208,7 +209,8 @@ impl Scope {
         table: &Table,
         column: &str,
     ) -> Result<Vec<String>, Error> {
-        let (views, own) = (self.saved_views()?, format!("silver.{}", table.name));
+        let views = self.saved_views()?;
+        let own = format!("silver.{}", table.name);
         let mut names = self
             .stored_rules()?
             .policies_where(|of, names| of == own && names.own.columns.contains_key(column));

@@ -97,7 +97,8 @@ impl Scope {
         column: &str,
         is_masked: bool,
     ) -> Result<(), Error> {
-        let (views, name) = (self.saved_views()?, ColumnName::new((schema, table), column));
+        let views = self.saved_views()?;
+        let name = ColumnName::new((schema, table), column);
         let view = views.all.get(&key(Some(schema), table)).filter(|view| view.is_table());
         let former = view.map(|view| view.former_names(column)).unwrap_or_default();
         if !is_masked && rules.table_masks.remove(&name) {

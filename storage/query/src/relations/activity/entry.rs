@@ -75,7 +75,8 @@ impl Entry {
     }
 
     pub(super) fn interrupt(&mut self) {
-        (self.outcome, self.error) = ("failed".to_owned(), Some("node_stopped".to_owned()));
+        self.outcome = "failed".to_owned();
+        self.error = Some("node_stopped".to_owned());
     }
 
     /// Keeps only the name of the error, because its message can quote values.
@@ -93,7 +94,8 @@ impl Entry {
             words.extend((letter.is_uppercase() && !words.is_empty()).then_some('_'));
             words.push(letter.to_ascii_lowercase());
         }
-        (self.outcome, self.error) = (outcome.to_owned(), Some(words));
+        self.outcome = outcome.to_owned();
+        self.error = Some(words);
     }
 
     pub(super) fn count(&self, counts: &mut AccessCounts) {

@@ -132,7 +132,8 @@ impl Activity {
             if counts.values().map(|count| count.accesses).sum::<u64>() > stored {
                 self.store.put(&path, bytes.into()).await?;
             }
-            let (is_full, file) = (part.bytes >= PART_BYTES, period.file(number));
+            let is_full = part.bytes >= PART_BYTES;
+            let file = period.file(number);
             if is_full {
                 blocking(move || spool::retire(&file, &counts).map_err(on_disk)).await?;
             }
@@ -151,7 +152,8 @@ impl Activity {
         let view = self.catalog.view();
         let now = view.store().clock()?.0;
         let first = now / DAY_US - ACCESS_LOG_DAYS;
-        let (from, to) = ((tenant, 0, String::new()), (tenant, first.max(0) as u32, String::new()));
+        let from = (tenant, 0, String::new());
+        let to = (tenant, first.max(0) as u32, String::new());
         let expires = !view.between::<AccessDays>(&from, &to, 1)?.is_empty()
             && view.get::<LifecyclePolicies>(&tenant)?.is_some_and(|policy| policy.retention)
             && view.scan::<Holds>(&tenant)?.is_empty()
@@ -231,7 +233,8 @@ fn day_of(path: &Path) -> Option<i64> {
 }
 
 fn encode(file: PathBuf, bytes: u64) -> Result<(Vec<u8>, AccessCounts)> {
-    let (entries, mut counts) = (spool::read(&file, bytes).map_err(on_disk)?, AccessCounts::new());
+    let entries = spool::read(&file, bytes).map_err(on_disk)?;
+    let mut counts = AccessCounts::new();
     entries.iter().for_each(|entry| entry.count(&mut counts));
     let rows = batch(COLUMNS, &entries.into_iter().map(Entry::cells).collect::<Vec<_>>())?;
     let options =

@@ -151,7 +151,8 @@ impl Activity {
     }
 
     fn admits_anonymous(&self, tenant: TenantId) -> bool {
-        let (mut seen, minute) = (self.anonymous.lock(), cluster_us() / 60_000_000);
+        let mut seen = self.anonymous.lock();
+        let minute = cluster_us() / 60_000_000;
         if seen.0 != minute {
             *seen = (minute, HashMap::new());
         }

@@ -174,7 +174,8 @@ fn log_end(state: &State, done: &Progress) {
 
 impl Drop for Listed {
     fn drop(&mut self) {
-        let (activity, state) = (&self.0, &self.1);
+        let activity = &self.0;
+        let state = &self.1;
         let done = std::mem::take(&mut *state.progress.lock());
         if done.tables.is_some() || done.error.is_some() {
             let _entered = state.span.enter();
@@ -203,7 +204,8 @@ impl Connected {
     /// Updates what `pg_stat_activity` shows.
     pub fn update(&self, application: String, is_in_transaction: bool) {
         if let Some(Backend { info, .. }) = self.0.running.lock().connections.get_mut(&self.1) {
-            (info.application, info.is_in_transaction) = (application, is_in_transaction);
+            info.application = application;
+            info.is_in_transaction = is_in_transaction;
         }
     }
 }

@@ -97,7 +97,8 @@ impl Spool {
         }
         let period = &mut periods[at];
         let number = period.current.unwrap_or_default();
-        let (path, mut held) = (period.file(number), self.file.lock());
+        let path = period.file(number);
+        let mut held = self.file.lock();
         let file = match held.take() {
             Some((last, file)) if last == path => file,
             _ => fs::File::options().write(true).create(true).truncate(false).open(&path)?,

@@ -47,12 +47,14 @@ fn wrongly_quoted_values_are_removed() {
 
 #[test]
 fn a_restart_counts_each_entry_once() {
-    let (dir, tenant, spool) =
-        (tempfile::tempdir().unwrap(), TenantId::generate(), Spool::default());
+    let dir = tempfile::tempdir().unwrap();
+    let tenant = TenantId::generate();
+    let spool = Spool::default();
     let actor = Actor { tenant, user: String::new(), client: Client::default() };
     let entry = Entry::new(NodeId(1), &actor, "query", "x".repeat(PART_BYTES as usize));
     (0..3).for_each(|_| spool.append(dir.path(), tenant, &entry).unwrap());
-    let (period, mut one) = (spool.periods.lock()[0].clone(), Default::default());
+    let period = spool.periods.lock()[0].clone();
+    let mut one = Default::default();
     entry.count(&mut one);
     retire(&period.file(0), &one).unwrap();
     // The process ended while it retired one part and appended to another.
@@ -64,12 +66,14 @@ fn a_restart_counts_each_entry_once() {
 
 #[test]
 fn entries_share_an_open_file() {
-    let (dir, tenant, spool) =
-        (tempfile::tempdir().unwrap(), TenantId::generate(), Spool::default());
+    let dir = tempfile::tempdir().unwrap();
+    let tenant = TenantId::generate();
+    let spool = Spool::default();
     let actor = Actor { tenant, user: String::new(), client: Client::default() };
     let entry = Entry::new(NodeId(1), &actor, "query", "x".to_owned());
     spool.append(dir.path(), tenant, &entry).unwrap();
-    let (file, moved) = (spool.periods.lock()[0].file(0), dir.path().join("moved"));
+    let file = spool.periods.lock()[0].file(0);
+    let moved = dir.path().join("moved");
     std::fs::rename(file, &moved).unwrap();
     spool.append(dir.path(), tenant, &entry).unwrap();
     assert_eq!(read(&moved, PART_BYTES).unwrap().len(), 2);

@@ -210,7 +210,8 @@ pub(crate) static SETTINGS: LazyLock<BTreeMap<&'static str, Setting>> = LazyLock
         let accepts = if standard.context == "user" { Typed } else { Nothing };
         let inert = one(name, standard.default, accepts, "Has no effect.");
         let known = all.entry(name).or_insert(inert);
-        (known.shown, known.standard) = (standard.shown, Some(standard));
+        known.shown = standard.shown;
+        known.standard = Some(standard);
     }
     all
 });

@@ -147,7 +147,8 @@ impl Scope {
     /// Returns the scope that reads all tables at a catalog version, with this value of `now()`.
     pub(crate) fn as_committed_at(&self, version: u64, now_us: i64) -> Self {
         let mut scope = self.clone();
-        (scope.version, scope.overlay.now_us) = (version, now_us);
+        scope.version = version;
+        scope.overlay.now_us = now_us;
         scope.overlay.inputs.clear();
         scope.overlay.staged.clear();
         scope

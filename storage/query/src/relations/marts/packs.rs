@@ -170,7 +170,8 @@ impl Scope {
         }
         let packs = self.packs()?;
         let found = packs.iter().filter_map(|pack| Some((pack, pack.mart(layer, name)?)));
-        let (meaning, builtin) = (self.meaning_of(layer, name)?, self.options.builtin);
+        let meaning = self.meaning_of(layer, name)?;
+        let builtin = self.options.builtin;
         let found = found
             .filter(|(pack, _)| meaning != Some(Meaning::View) || !pack.has_builtin_name(builtin))
             .min_by_key(|(pack, _)| {

@@ -83,8 +83,11 @@ pub(crate) fn known(scope: &Scope, packs: &[Arc<LoadedPack>], at: Option<i64>) -
 }
 
 fn rows(all: &Rates) -> Result<RecordBatch> {
-    let (mut names, mut currencies) = (Vec::new(), Vec::new());
-    let (mut starts, mut ends, mut rates) = (Vec::new(), Vec::new(), Vec::new());
+    let mut names = Vec::new();
+    let mut currencies = Vec::new();
+    let mut starts = Vec::new();
+    let mut ends = Vec::new();
+    let mut rates = Vec::new();
     let mut all = all.iter().peekable();
     while let Some(((pack, currency, from), rate)) = all.next() {
         let next =

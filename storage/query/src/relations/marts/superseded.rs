@@ -71,13 +71,15 @@ impl Scope {
 
     /// Returns whether a pinned built-in pack has this Gold mart, even if it is superseded.
     pub(crate) fn has_builtin_mart(&self, name: &str) -> Result<bool, Error> {
-        let (packs, builtin) = (self.packs()?, self.options.builtin);
+        let packs = self.packs()?;
+        let builtin = self.options.builtin;
         Ok(packs.iter().any(|p| p.has_builtin_name(builtin) && p.mart(Layer::Gold, name).is_some()))
     }
 
     /// Returns whether `gold.NAME` is a built-in mart in the SQL of the session's pack.
     pub(crate) fn means_builtin_mart(&self, name: &str) -> Result<bool, Error> {
-        let (found, builtin) = (self.definition(Layer::Gold, name)?, self.options.builtin);
+        let found = self.definition(Layer::Gold, name)?;
+        let builtin = self.options.builtin;
         Ok(found.is_some_and(|(pack, _)| pack.has_builtin_name(builtin))
             || self.borrowed(Layer::Gold, name)?.is_some())
     }

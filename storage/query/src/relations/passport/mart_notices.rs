@@ -50,7 +50,8 @@ impl Resources {
         if !matches!(name.layer, Layer::Gold | Layer::Platinum) {
             return Ok(Vec::new());
         }
-        let (catalog, tenant) = (self.catalog(), name.tenant_id);
+        let catalog = self.catalog();
+        let tenant = name.tenant_id;
         let marts = Marts { catalog, tenant, packs: self.packs(tenant)? };
         let view = catalog.view();
         let base = days::base(name.layer, &name.name);
@@ -90,7 +91,8 @@ impl Marts<'_> {
         let mut notices = Vec::new();
         let mut behind = Vec::new();
         for table in tables {
-            let (layer, name) = (table.layer, days::base(table.layer, &table.table));
+            let layer = table.layer;
+            let name = days::base(table.layer, &table.table);
             let Some(build) = &table.build else { continue };
             // Search indexes and the tables that SQL statements write are not marts.
             let is_index = layer == Layer::Platinum && !self.all().any(|m| m.is(layer, name));
@@ -228,7 +230,8 @@ impl Marts<'_> {
 
     /// Returns the newest alerts after a time, newest first.
     fn alerts_since(&self, since: i64) -> Result<Vec<Alert>, Error> {
-        let (mut alerts, mut to) = (Vec::new(), u64::MAX);
+        let mut alerts = Vec::new();
+        let mut to = u64::MAX;
         while alerts.len() < SEARCHED_ALERTS {
             let found = self.catalog.view().previous::<Alerts>(&self.tenant, &(self.tenant, to))?;
             let Some(((_, key), alert)) = found.filter(|(_, alert)| alert.at > since) else {

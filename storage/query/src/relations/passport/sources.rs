@@ -95,7 +95,9 @@ impl Sources<'_, '_> {
 
     /// Returns the state of a stream, if the connector has it.
     fn of_stream(&self, connector: &Connector, stream: &str) -> Result<Option<SourcePassport>> {
-        let (view, tenant, id) = (self.view, self.tenant, connector.id);
+        let view = self.view;
+        let tenant = self.tenant;
+        let id = connector.id;
         let key = (tenant, id, stream.to_owned());
         if view
             .next::<SourceShards>(&key, &(tenant, id, stream.to_owned(), String::new()))?

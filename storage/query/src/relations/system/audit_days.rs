@@ -19,7 +19,8 @@ pub(super) fn rows(scope: &Scope) -> Result<Vec<Vec<Cell>>> {
 /// Returns the rows that the table had at an instant.
 pub(crate) fn audit_days_at(scope: &Scope, at: i64) -> Result<RecordBatch, Error> {
     let Some(days) = scope.catalog.store().audit_days_at(scope.tenant, at)? else {
-        let (why, end) = ("the audit log of that day has expired", (at / DAY_US + 1) * DAY_US - 1);
+        let why = "the audit log of that day has expired";
+        let end = (at / DAY_US + 1) * DAY_US - 1;
         return Err(super::unknown("system.audit_days", at, why, Some(end)));
     };
     Ok(batch(SystemTable::AuditDays.columns(), &cells(days))?)

@@ -22,7 +22,8 @@ pub(super) const COLUMNS: &[(&str, Kind)] = &[
 ];
 
 pub(super) fn rows(scope: &Scope) -> Result<Vec<Vec<Cell>>> {
-    let (view, mut rows) = (scope.catalog.view(), Vec::new());
+    let view = scope.catalog.view();
+    let mut rows = Vec::new();
     for damage in view.damage_for(scope.tenant)? {
         let table = view.get::<TableIds>(&damage.table)?;
         rows.push(vec![

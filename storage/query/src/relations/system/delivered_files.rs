@@ -22,7 +22,8 @@ pub(super) const COLUMNS: &[(&str, Kind)] = &[
 ];
 
 pub(super) fn rows(scope: &Scope) -> Result<Vec<Vec<Cell>>> {
-    let (view, mut rows) = (scope.catalog.view(), Vec::new());
+    let view = scope.catalog.view();
+    let mut rows = Vec::new();
     for (_, id) in view.scan::<SourceShards>(&scope.tenant)? {
         let Some(shard) = view.get::<Shards>(&id)? else { continue };
         let withdrawn = view.withdrawn(id)?;

@@ -45,10 +45,11 @@ const NODES: usize = 256;
 
 /// Returns the scan plan. Edges into marts have a NULL `commit_seq`.
 pub(crate) fn scan(scope: Scope, request: &ScanRequest<'_>) -> DfResult<Arc<dyn ExecutionPlan>> {
-    let (commits, table) =
-        (Bounds::of("commit_seq", request.filters), equal("table", request.filters));
+    let commits = Bounds::of("commit_seq", request.filters);
+    let table = equal("table", request.filters);
     plan(request, Some("commit_seq"), move || {
-        let (scope, table) = (scope.clone(), table.clone());
+        let scope = scope.clone();
+        let table = table.clone();
         of_catalog(move || Reader::begin(scope, commits, table), Reader::page)
     })
 }
@@ -158,7 +159,8 @@ impl Reader {
             self.at = match page.next {
                 Some(cursor) => Some(Position { cursor, ..at }),
                 None if at.way == Direction::Up && commit.is_some() => {
-                    (at.way, at.cursor) = (Direction::Down, Cursor::default());
+                    at.way = Direction::Down;
+                    at.cursor = Cursor::default();
                     Some(at)
                 }
                 None => None,
@@ -215,7 +217,8 @@ impl Reader {
     }
 
     fn row(&self, e: &LineageEdge, commit: Option<&BronzeCommit>) -> Vec<Cell> {
-        let ((from_kind, from), (to_kind, to)) = (named(&e.from), named(&e.to));
+        let (from_kind, from) = named(&e.from);
+        let (to_kind, to) = named(&e.to);
         let positions = match &e.from {
             LineageNode::Source { from, to, .. } => [maybe(from.as_ref()), maybe(to.as_ref())],
             _ => [Cell::Null, Cell::Null],
@@ -266,7 +269,8 @@ fn read_before(view: &View<'_>, shard: ShardId, offset: u64) -> Result<Option<He
 /// commit numbers increase with offsets.
 fn newest_read(view: &View<'_>, shard: &Shard, upto: CommitSeq) -> Result<Option<Head>> {
     // Invariant: commits at offsets below `low` are <= `upto`, and those from `high` on are later.
-    let (mut low, mut high) = (0, shard.next_offset);
+    let mut low = 0;
+    let mut high = shard.next_offset;
     let newest = read_before(view, shard.id, high)?;
     if newest.as_ref().is_none_or(|head| head.seq <= upto) {
         return Ok(newest);

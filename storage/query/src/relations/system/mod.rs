@@ -352,7 +352,8 @@ impl TableProvider for SystemProvider {
         filters: &[Expr],
         limit: Option<usize>,
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
-        let (table, scope) = (self.table, self.scope.clone());
+        let table = self.table;
+        let scope = self.scope.clone();
         let request = ScanRequest { schema: self.schema.clone(), projection, filters, limit };
         match table {
             SystemTable::Files => return files::scan(scope, &request),

@@ -64,7 +64,8 @@ pub(crate) const AUDIT_COLUMNS: &[(&str, Kind)] = &[
 pub(crate) fn runs(scope: Scope, request: &ScanRequest<'_>) -> DfResult<Arc<dyn ExecutionPlan>> {
     let only = equal("run_id", request.filters);
     plan(request, None, move || {
-        let (scope, only) = (scope.clone(), only.clone());
+        let scope = scope.clone();
+        let only = only.clone();
         let begin = move || {
             let names = scope
                 .catalog
@@ -94,7 +95,8 @@ struct RunReader {
 impl RunReader {
     fn page(&mut self) -> Result<Option<RecordBatch>> {
         let catalog = self.scope.catalog.clone();
-        let (view, tenant) = (catalog.view(), self.scope.tenant);
+        let view = catalog.view();
+        let tenant = self.scope.tenant;
         let mut rows = Vec::new();
         while let (true, Some((lowest, highest))) = (rows.len() < ROWS, self.range) {
             let found = view

@@ -21,7 +21,8 @@ pub(crate) fn scan(scope: Scope, request: &ScanRequest<'_>) -> DfResult<Arc<dyn 
         let scope = scope.clone();
         let counted = async move {
             let dropped = DroppedObjects::read(&scope.catalog).await?;
-            let (store, tenant) = (scope.store.as_ref(), scope.tenant);
+            let store = scope.store.as_ref();
+            let tenant = scope.tenant;
             let all = of_tenant(store, &scope.catalog, &dropped, tenant).await?;
             let row = |u: Usage| {
                 vec![text(u.layer), number(u.objects), number(u.bytes), number(u.replaced_bytes)]

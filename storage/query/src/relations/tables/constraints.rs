@@ -51,7 +51,8 @@ pub(crate) fn column_uses(sql: &str) -> Vec<(String, Range<usize>)> {
 
 /// Gives a column another name in some expressions. Returns whether one of them uses it.
 fn rename<'a>(all: impl IntoIterator<Item = &'a mut String>, column: &str, new: &str) -> bool {
-    let (mut is_used, new) = (false, quote::identifier(new));
+    let mut is_used = false;
+    let new = quote::identifier(new);
     for sql in all {
         for (_, range) in column_uses(sql).into_iter().rev().filter(|(name, _)| name == column) {
             sql.replace_range(range, &new);
@@ -147,7 +148,8 @@ impl TableDefinition {
 
     /// Renames a column in the constraints and indexes, or removes those that use it.
     pub(crate) fn move_constraints(&mut self, old: &str, new: Option<&str>) {
-        let (name, mut ended) = (new.unwrap_or(old), Vec::new());
+        let name = new.unwrap_or(old);
+        let mut ended = Vec::new();
         for (key, index) in &mut self.indexes {
             ended.extend((index.rename(old, name) && new.is_none()).then(|| key.clone()));
         }

@@ -155,7 +155,8 @@ impl Drop for StagedFile {
         if let (false, Ok(runtime)) =
             (*self.is_kept.get_mut(), tokio::runtime::Handle::try_current())
         {
-            let (store, path) = (self.store.clone(), self.file.path.clone());
+            let store = self.store.clone();
+            let path = self.file.path.clone();
             runtime.spawn(async move {
                 if let Err(e) = store.delete(&path).await {
                     tracing::debug!(target: log::VIEWS_WRITE_OUTPUT, path, error = %e, "cannot delete an uncommitted file");

@@ -69,7 +69,8 @@ impl Views {
 
     fn listed(&self, key: &str, view: &SavedTable) -> TableConstraints {
         let table = &view.definition;
-        let (mut kinds, mut not_null) = (BTreeMap::new(), BTreeSet::new());
+        let mut kinds = BTreeMap::new();
+        let mut not_null = BTreeSet::new();
         for (name, own) in &table.named {
             let kind = match &own.constraint {
                 Constraint::Unique(key) if own.is_primary => Some(
@@ -132,7 +133,8 @@ impl Views {
 
 /// Appends a number to a name while it is taken, as PostgreSQL does.
 pub(crate) fn free_name(stem: &str, is_taken: impl Fn(&str) -> bool) -> String {
-    let (mut name, mut number) = (stem.to_owned(), 0);
+    let mut name = stem.to_owned();
+    let mut number = 0;
     while is_taken(&name) {
         number += 1;
         name = format!("{stem}{number}");

@@ -39,7 +39,8 @@ pub(crate) fn reserve(count: u64) -> Range<u64> {
 }
 
 pub(crate) fn overlap(a: &DataFile, b: &DataFile) -> bool {
-    let (a, b) = (of_file(a), of_file(b));
+    let a = of_file(a);
+    let b = of_file(b);
     a.start < b.end && b.start < a.end
 }
 

@@ -192,7 +192,8 @@ impl Rows {
         rows.layout.schema = decode_schema(key, &table.schema_ipc)?;
         let fields = rows.fields(view)?;
         rows.layout.define(&fields);
-        let (first_version, last_version) = (scope.version, scope.version);
+        let first_version = scope.version;
+        let last_version = scope.version;
         rows.base = Some(Base {
             key: key.to_owned(),
             first_version,
@@ -372,7 +373,8 @@ impl Rows {
 
     /// Applies the changes to a table's files. Fails if another transaction changed the same row.
     pub(crate) async fn parts_over(&self, files: &[SilverFile]) -> Result<Vec<Part>, Error> {
-        let (mut parts, mut moved) = (Vec::new(), Vec::new());
+        let mut parts = Vec::new();
+        let mut moved = Vec::new();
         for file in files {
             parts.push(self.cache.part(file).await?);
         }
@@ -397,7 +399,8 @@ impl Rows {
     /// Finds deleted rows whose files were compacted. An update changes a row's build columns, so
     /// only an unchanged row is found.
     async fn delete_moved(&self, moved: Vec<&Part>, parts: &mut [Part]) -> Result<(), Error> {
-        let (store, mut wanted) = (self.host.store(), HashMap::<u128, u64>::new());
+        let store = self.host.store();
+        let mut wanted = HashMap::<u128, u64>::new();
         let identify =
             |rows: RecordBatch| digests(conform(&rows, &self.layout.schema, |_| None)?.columns());
         let mut missing = 0;
@@ -411,7 +414,8 @@ impl Rows {
             }
         }
         for part in parts.iter_mut().rev() {
-            let (mut batches, mut position) = (Part::whole(&part.file).read(store, None).await?, 0);
+            let mut batches = Part::whole(&part.file).read(store, None).await?;
+            let mut position = 0;
             while let Some(rows) = batches.try_next().await? {
                 for row in identify(rows)? {
                     let count = wanted.get_mut(&row).filter(|count| **count > 0);
@@ -433,7 +437,8 @@ impl Rows {
     /// Deletes rows by their addresses.
     pub(crate) fn delete(&mut self, addresses: &RoaringTreemap) -> Result<(), Error> {
         let Some(parts) = self.addressed.take() else { return Ok(()) };
-        let (mut positions, mut numbers) = (vec![RoaringTreemap::new(); parts.len()], Vec::new());
+        let mut positions = vec![RoaringTreemap::new(); parts.len()];
+        let mut numbers = Vec::new();
         for address in addresses {
             if address & IN_MEMORY != 0 {
                 numbers.push(address ^ IN_MEMORY);

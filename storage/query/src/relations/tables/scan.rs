@@ -84,7 +84,8 @@ pub(crate) async fn with_ctid(
     let mut defaults: HashMap<_, _> = fields.iter().filter_map(|own| default(own.name())).collect();
     defaults.insert(CTID.to_owned(), declared::default_of(&SqlType::Tid));
     fields.push(Arc::new(Field::new(CTID, DataType::Utf8, true)));
-    let (stored, failure) = (Arc::clone(table.stored()), table.loss.clone());
+    let stored = Arc::clone(table.stored());
+    let failure = table.loss.clone();
     let (layer, name) = table.name();
     let source = Source { store, cache, parts, failure, changed: None };
     let table = Table {
@@ -203,7 +204,8 @@ impl Rows {
 
     /// Streams the live rows of some parts and of the buffer.
     pub(crate) fn read(self: &Arc<Self>, parts: Vec<Part>, schema: &SchemaRef) -> Batches {
-        let (wanted, source) = (vec![None; parts.len()].into(), self.source(parts));
+        let wanted = vec![None; parts.len()].into();
+        let source = self.source(parts);
         Scan { source, wanted, schema: Arc::clone(schema), shows_ctid: false }.batches()
     }
 }
@@ -332,7 +334,8 @@ impl TableProvider for Table {
             Some(plain) => return plain.scan(state, projection, filters, limit).await,
             None => {}
         }
-        let (source, wanted) = (self.source.clone(), self.narrow(state, filters).await?.into());
+        let source = self.source.clone();
+        let wanted = self.narrow(state, filters).await?.into();
         let rows: Arc<dyn PartitionStream> =
             Arc::new(Scan { source, wanted, schema: Arc::clone(&schema), shows_ctid });
         let limit = limit.filter(|_| filters.is_empty());
@@ -368,7 +371,8 @@ impl Scan {
         if let Some(e) = &self.source.failure {
             return stream::iter([Err(e.clone())]).boxed();
         }
-        let (buffered, count) = (self.clone().buffered(), self.source.parts.len());
+        let buffered = self.clone().buffered();
+        let count = self.source.parts.len();
         let parts = stream::iter(0..count).then(move |number| self.clone().open(number));
         parts.try_flatten().chain(buffered).boxed()
     }
@@ -384,7 +388,8 @@ impl Scan {
     }
 
     async fn open(self, number: usize) -> Result<Batches, Error> {
-        let (part, store) = (&self.source.parts[number], &self.source.store);
+        let part = &self.source.parts[number];
+        let store = &self.source.store;
         let own = self.schema.fields().iter().map(|field| field.name().as_str());
         let repeated = own.clone().filter_map(|name| name.strip_prefix(STORED));
         let mut names: Vec<_> = own.chain(repeated).map(str::to_owned).collect();

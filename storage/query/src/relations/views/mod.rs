@@ -100,7 +100,8 @@ impl Views {
     pub fn of(packs: &[Arc<LoadedPack>]) -> Arc<Self> {
         let parse = |loaded: &LoadedPack| {
             let views = Self::parse(&loaded.files).ok().flatten();
-            let (hash, is_foreign) = (Some(loaded.pack.hash().to_owned()), views.is_none());
+            let hash = Some(loaded.pack.hash().to_owned());
+            let is_foreign = views.is_none();
             Self { hash, is_foreign, ..views.unwrap_or_default() }
         };
         let pack = packs.iter().find(|loaded| loaded.pack.name() == PinViews::PACK);

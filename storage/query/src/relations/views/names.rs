@@ -79,7 +79,8 @@ impl Scope {
         {
             return Ok(Some(found));
         }
-        let (key, views) = (key(schema, name), self.saved_views()?);
+        let key = key(schema, name);
+        let views = self.saved_views()?;
         let Some(view) = views.all.get(&key).cloned() else { return Ok(None) };
         let reader = self.views.enclosing.last().and_then(|reader| views.all.get(reader));
         let is_meant = match schema {

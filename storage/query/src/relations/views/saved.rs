@@ -143,7 +143,8 @@ impl Views {
     pub fn files(&self) -> Result<Vec<(String, Vec<u8>)>, Error> {
         let head = format!("pack: {}\nentities: []\n", PinViews::PACK);
         let mut files = vec![("entities.yaml".to_owned(), head)];
-        let (mut lines, mut marts) = (Vec::new(), Vec::new());
+        let mut lines = Vec::new();
+        let mut marts = Vec::new();
         for (name, relation) in &self.all {
             let text =
                 serde_json::to_string(relation.as_ref()).map_err(|e| invalid(e.to_string()))?;
@@ -186,7 +187,8 @@ impl Views {
 
     /// Returns every relation that a view reads, directly or through other views, as `schema.name`.
     pub fn sources(&self, name: &str) -> BTreeSet<String> {
-        let (mut found, mut pending) = (BTreeSet::new(), vec![name]);
+        let mut found = BTreeSet::new();
+        let mut pending = vec![name];
         while let Some(name) = pending.pop() {
             for read in self.all.get(name).into_iter().flat_map(|view| view.reads()) {
                 if found.insert(read.clone()) {

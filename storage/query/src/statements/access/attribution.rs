@@ -20,7 +20,8 @@ pub(crate) async fn relations_read(
     sql: &Sql,
     planned: &Planned,
 ) -> Result<BTreeSet<String>, Error> {
-    let (scope, mut found) = (planner.scope.unrestricted(), BTreeSet::new());
+    let scope = planner.scope.unrestricted();
+    let mut found = BTreeSet::new();
     for (layer, name) in catalog::tables_read(planned.plan())? {
         let (schema, table) = scope.address(layer, &name)?;
         found.extend([format!("{layer}.{name}"), format!("{schema}.{table}")]);

@@ -76,7 +76,8 @@ fn check_groups(
             let is_old =
                 stored.is_some_and(|own| own.policies.values().any(|p| p.condition == *condition));
             for unknown in unknown_roles(condition, &is_known) {
-                let (title, group) = (policy_title(table, name), unknown.name);
+                let title = policy_title(table, name);
+                let group = unknown.name;
                 if unknown.may_restrict && !is_old {
                     return Err(missing("group", &group));
                 } else if unknown.may_restrict && old.groups.contains_key(&group) {
@@ -112,7 +113,8 @@ pub(crate) fn change_access<'a>(
     created: BTreeSet<String>,
 ) -> BoxFuture<'a, Result<RuleChange, Error>> {
     Box::pin(async move {
-        let (catalog, tenant) = (&caller.scope.catalog, caller.scope.tenant);
+        let catalog = &caller.scope.catalog;
+        let tenant = caller.scope.tenant;
         let stored = caller.scope.stored_rules()?;
         let users = users::all(&catalog.view(), tenant)?;
         let inherited = created.iter().flat_map(|table| {
@@ -183,7 +185,8 @@ impl<'a> Editor<'a> {
         old: &AccessRules,
         users: Vec<User>,
     ) -> Result<Self, Error> {
-        let (tables, rules) = (addresses(&planner.scope)?, old.clone());
+        let tables = addresses(&planner.scope)?;
+        let rules = old.clone();
         let (notices, revoked, inherited) = Default::default();
         Ok(Self { planner, tables, users, rules, notices, revoked, inherited })
     }
@@ -307,9 +310,10 @@ impl<'a> Editor<'a> {
     /// Resolves a name, which may also be that of a dropped view whose rules remain.
     pub(super) fn table(&self, written: &ViewName) -> Result<Address, Error> {
         let address = resolve_address(&self.planner.scope, written)?;
-        let (schema, name) = (address.0.as_str(), address.1.as_str());
-        let (shown, object) =
-            (format!("{schema}.{name}"), Securable::Table(schema.into(), name.into()));
+        let schema = address.0.as_str();
+        let name = address.1.as_str();
+        let shown = format!("{schema}.{name}");
+        let object = Securable::Table(schema.into(), name.into());
         let is_known = self.tables.contains(&address)
             || self.rules.row_security.contains_key(&shown)
             || !self.rules.masks_on((schema, name)).is_empty()
@@ -481,7 +485,8 @@ impl<'a> Editor<'a> {
         let (name, mut policy) = match (edit, self.security(&table).policies.remove(name)) {
             (PolicyEdit::Create { .. }, Some(_)) if is_own => return Err(exists("policy", name)),
             (PolicyEdit::Create { is_restrictive, to, condition }, _) => {
-                let (to, condition) = (self.grantees(to)?, condition.clone());
+                let to = self.grantees(to)?;
+                let condition = condition.clone();
                 (name, RowPolicy { to, is_restrictive: *is_restrictive, condition, binding: None })
             }
             (PolicyEdit::Drop { .. }, Some(_)) | (PolicyEdit::Drop { if_exists: true }, None) => {
@@ -509,7 +514,8 @@ impl<'a> Editor<'a> {
 
 /// Returns a notice for each new policy that names a grantee who reads all rows anyway.
 pub(super) fn void_policies(old: &AccessRules, new: &AccessRules) -> Vec<String> {
-    let (shared, mut notices) = (Arc::new(new.clone()), Vec::new());
+    let shared = Arc::new(new.clone());
+    let mut notices = Vec::new();
     for (table, own) in new.row_security.iter().filter(|(_, own)| own.is_enabled) {
         let (schema, relation) = table.split_once('.').unwrap_or_default();
         let reads_all =

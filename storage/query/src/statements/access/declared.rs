@@ -60,7 +60,8 @@ pub(crate) fn declare<'a>(
 
 impl Builder<'_> {
     async fn groups(&mut self) -> Result<(), Error> {
-        let (editor, declared) = (&mut self.editor, &self.document.groups);
+        let editor = &mut self.editor;
+        let declared = &self.document.groups;
         let dropped = self.stored.groups.keys().filter(|name| !declared.contains_key(*name));
         editor.revoked.extend(dropped.map(|name| Revocation::Group(Grantee::Group(name.clone()))));
         editor.rules.groups.retain(|name, _| declared.contains_key(name));
@@ -90,7 +91,8 @@ impl Builder<'_> {
     }
 
     async fn grants(&mut self) -> Result<(), Error> {
-        let (mut exact, document) = (AccessRules::default(), self.document);
+        let mut exact = AccessRules::default();
+        let document = self.document;
         for (name, own) in &document.grants {
             about("the grants of", name, self.grants_of(name, own, &mut exact).await)?;
         }
@@ -153,7 +155,8 @@ impl Builder<'_> {
     }
 
     async fn policies(&mut self) -> Result<(), Error> {
-        let (mut all, document) = (BTreeMap::new(), self.document);
+        let mut all = BTreeMap::new();
+        let document = self.document;
         for (table, own) in &document.policies {
             if !self.is_awaited(table)? {
                 about(
@@ -210,7 +213,8 @@ impl Builder<'_> {
     }
 
     fn masks(&mut self) -> Result<(), Error> {
-        let (scope, document) = (&self.planner.scope, self.document);
+        let scope = &self.planner.scope;
+        let document = self.document;
         let is_declared = |name: &ColumnName| {
             let columns = document.masks.get(&format!("{}.{}", name.schema, name.table));
             columns.is_some_and(|all| all.contains(&name.column))
@@ -230,7 +234,8 @@ impl Builder<'_> {
             present.insert(name);
         }
         for (table, columns) in &document.masks {
-            let (own, is_awaited) = (address(table)?, self.is_awaited(table)?);
+            let own = address(table)?;
+            let is_awaited = self.is_awaited(table)?;
             for column in columns {
                 let name = ColumnName::new((&own.0, &own.1), column);
                 if present.contains(&name) {

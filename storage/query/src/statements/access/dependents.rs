@@ -73,7 +73,8 @@ async fn policy_fault(
     policy: &RowPolicy,
 ) -> Result<Option<String>, Error> {
     let Some(table) = protected_table(&caller.scope, table)? else { return Ok(None) };
-    let (planner, policy) = (binding::for_policies(&caller.scope)?, policy.clone());
+    let planner = binding::for_policies(&caller.scope)?;
+    let policy = policy.clone();
     let rules = caller.scope.stored_rules()?;
     let checked = caller.run_on_query_pool(Box::pin(async move {
         let own = binding::relation_columns(&planner, &sql_name(&table)).await?;
@@ -86,7 +87,8 @@ async fn policy_fault(
 /// Binds the policies that have no binding, and checks all.
 pub(crate) fn review_policies(planner: &Planner) -> BoxFuture<'_, Result<PolicyReview, Error>> {
     Box::pin(async move {
-        let (rules, mut broken) = (bound_rules(planner).await?, Vec::new());
+        let rules = bound_rules(planner).await?;
+        let mut broken = Vec::new();
         for (table, own) in &rules.row_security {
             for (name, policy) in &own.policies {
                 // Beside an unknown group that would only add rows, the other terms apply.
@@ -113,7 +115,8 @@ pub(crate) fn policies_broken_in<'a>(
     changed: &'a BTreeSet<String>,
 ) -> BoxFuture<'a, Result<Vec<BrokenPolicy>, Error>> {
     Box::pin(async move {
-        let (rules, mut broken) = (bound_rules(planner).await?, Vec::new());
+        let rules = bound_rules(planner).await?;
+        let mut broken = Vec::new();
         let is_kept = |name: &str| name.starts_with("silver.") && !changed.contains(base(name));
         for (table, own) in &rules.row_security {
             for (name, policy) in &own.policies {

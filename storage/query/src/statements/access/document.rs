@@ -144,7 +144,8 @@ pub(super) fn table_masks(scope: &Scope, rules: &AccessRules) -> Result<Vec<Colu
 
 /// Returns the schemas and relations that packs and views define.
 fn defined(scope: &Scope) -> Result<BTreeSet<String>, Error> {
-    let (views, packs) = (scope.saved_views()?, scope.packs()?);
+    let views = scope.saved_views()?;
+    let packs = scope.packs()?;
     let mut all = BTreeSet::from_iter(listing::schema_names(scope)?);
     for (schema, name) in addresses(scope)? {
         let is_defined = match schema.as_str() {
@@ -165,7 +166,8 @@ pub(crate) fn describe(
     let names = |all: &BTreeSet<Grantee>| -> BTreeSet<String> {
         all.iter().filter_map(|grantee| name_of(grantee, users)).collect()
     };
-    let (mut document, mut objects) = (AccessDocument::default(), rules.relations());
+    let mut document = AccessDocument::default();
+    let mut objects = rules.relations();
     for (name, group) in &rules.groups {
         let own = GroupDocument { members: names(&group.members), preset: group.preset.is_some() };
         document.groups.insert(name.clone(), own);
@@ -192,7 +194,8 @@ pub(crate) fn describe(
     }
     for (table, own) in &rules.row_security {
         let policies = own.policies.iter().map(|(name, policy)| {
-            let (to, using) = (names(&policy.to), policy.condition.clone());
+            let to = names(&policy.to);
+            let using = policy.condition.clone();
             (name.clone(), PolicyDocument { to, restrictive: policy.is_restrictive, using })
         });
         let own = SecurityDocument { enabled: own.is_enabled, policies: policies.collect() };

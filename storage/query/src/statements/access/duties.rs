@@ -98,7 +98,8 @@ pub(crate) async fn require_own_rows(
     );
     let planner = caller.clone();
     let count = caller.run_on_query_pool(Box::pin(async move {
-        let (plan, mut inputs) = (planner.logical_plan(&sql).await?, 0_usize);
+        let plan = planner.logical_plan(&sql).await?;
+        let mut inputs = 0_usize;
         let walk = plan.apply_with_subqueries(|node| {
             let is_subquery = matches!(node, LogicalPlan::Subquery(_));
             inputs += usize::from(is_subquery || node.inputs().is_empty());

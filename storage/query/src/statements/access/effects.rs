@@ -152,7 +152,8 @@ impl Comparison {
 
     /// Returns `PUBLIC`, the groups and the active users to whom rules apply, with their names.
     pub(crate) fn readers(&self) -> Result<Vec<(Grantee, String)>, Error> {
-        let (mut all, scope) = (self.groups(), &self.sides[0].planner.scope);
+        let mut all = self.groups();
+        let scope = &self.sides[0].planner.scope;
         for user in users::all(&scope.catalog.view(), scope.tenant)? {
             if standing(Some(&user)) == Standing::Granted {
                 all.push((Grantee::User(user.id), user.email));
@@ -207,7 +208,8 @@ impl Comparison {
     }
 
     async fn changes(&mut self, reader: &Grantee, is_new: bool) -> Result<Changes, Error> {
-        let (mut rights, mut changes) = (self.rights(reader), Changes::new());
+        let mut rights = self.rights(reader);
+        let mut changes = Changes::new();
         if is_new {
             rights[0] = Arc::new(Rights::of(Arc::default(), reader));
         }
@@ -261,7 +263,8 @@ impl Comparison {
     }
 
     async fn limits(&self, rights: &Arc<Rights>, basis: &Basis) -> Result<Limits, Error> {
-        let (schema, name) = (basis.address.0.as_str(), basis.address.1.as_str());
+        let schema = basis.address.0.as_str();
+        let name = basis.address.1.as_str();
         let mut scope = self.sides[basis.side].planner.scope.clone();
         scope.access = Access::new(Some(Arc::clone(rights)));
         scope.access.require(schema, name)?;
@@ -273,7 +276,8 @@ impl Comparison {
         ]);
         duties.retain(|duty| lacking(&basis.held, *duty).is_empty());
         let mut found = TableAccess { table: format!("{schema}.{name}"), ..TableAccess::default() };
-        let (lists_columns, mut columns) = (self.sides.len() > 1 && schema != METRICS, Vec::new());
+        let lists_columns = self.sides.len() > 1 && schema != METRICS;
+        let mut columns = Vec::new();
         let is_exempt = basis.held.is_superset(&[Privilege::Unmask, Privilege::BypassRls].into());
         if lists_columns || !is_exempt {
             let planner = Planner::of(&scope)?;
@@ -383,7 +387,8 @@ pub(crate) fn configuration_effects<'a>(
         let mut comparison = Comparison::new(planner, [old.rules, new.rules])?;
         comparison.sides.extend(after.map(Side::new).transpose()?);
         let mut affected: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        let (mut readers, mut newcomers) = (comparison.groups(), BTreeSet::new());
+        let mut readers = comparison.groups();
+        let mut newcomers = BTreeSet::new();
         let users = [old.users, new.users]
             .map(|all| BTreeMap::from_iter(all.iter().map(|user| (user.id, user))));
         let emails = users.iter().flatten().map(|(id, user)| (*id, user.email.clone()));

@@ -168,7 +168,8 @@ fn memberships(rules: &AccessRules, choice: &PresetChoice) -> Result<Vec<String>
 /// Returns the relations that built-in packs define. A tenant's own table of the same name must
 /// not be shared.
 fn builtin_relations(scope: &Scope) -> Result<BTreeSet<String>, Error> {
-    let (builtin, mut all) = (scope.options.builtin, BTreeSet::new());
+    let builtin = scope.options.builtin;
+    let mut all = BTreeSet::new();
     for pack in scope.packs()?.iter().filter(|pack| pack.has_builtin_name(builtin)) {
         all.extend(pack.pack.entities().iter().map(|own| format!("silver.{}", own.table())));
     }
@@ -200,7 +201,8 @@ async fn earlier_readers(
     // Under other policies, a member may read less than their group.
     let only_users = old.row_security.values().any(|own| own.is_enabled);
     let mut comparison = Comparison::new(planner, [old, &new])?;
-    let (mut covered, mut names) = (BTreeSet::<Grantee>::new(), Vec::new());
+    let mut covered = BTreeSet::<Grantee>::new();
+    let mut names = Vec::new();
     for (reader, name) in comparison.readers()? {
         if (!only_users || matches!(reader, Grantee::User(_)))
             && old.memberships(&reader).is_disjoint(&covered)
@@ -246,7 +248,8 @@ pub(crate) fn apply_preset<'a>(
     choice: &'a PresetChoice,
 ) -> BoxFuture<'a, Result<Option<RuleChange>, Error>> {
     Box::pin(async move {
-        let (stored, name) = (planner.scope.stored_rules()?, choice.name.as_str());
+        let stored = planner.scope.stored_rules()?;
+        let name = choice.name.as_str();
         let mut statements = memberships(&stored, choice)?;
         let earlier = stored.groups.get(name).and_then(|group| group.preset.clone());
         let mut granted = earlier.filter(|_| !choice.restores).unwrap_or_default();

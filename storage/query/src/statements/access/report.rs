@@ -101,7 +101,9 @@ pub(crate) fn access_rules(scope: &Scope) -> Result<Vec<String>, Error> {
         for (title, policy) in &own.policies {
             let to: Result<Vec<_>, _> =
                 policy.to.iter().map(|to| self::grantee(scope, to)).collect();
-            let (title, to, condition) = (name(title), to?.join(", "), &policy.condition);
+            let title = name(title);
+            let to = to?.join(", ");
+            let condition = &policy.condition;
             all.push(format!(
                 "CREATE POLICY {title} ON {table}{} TO {to} USING ({condition})",
                 kind(policy)

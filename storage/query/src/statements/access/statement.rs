@@ -143,7 +143,8 @@ fn step(t: &mut Syntax<'_, '_>) -> Result<Option<(Step, &'static str)>, Error> {
         grant(t, false, None)?
     } else if t.words("alter default privileges") {
         t.require("in schema")?;
-        let (schemas, adds) = (names(t)?, !t.words("revoke"));
+        let schemas = names(t)?;
+        let adds = !t.words("revoke");
         if adds {
             t.require("grant")?;
         }
@@ -161,7 +162,8 @@ fn step(t: &mut Syntax<'_, '_>) -> Result<Option<(Step, &'static str)>, Error> {
     } else if t.any(&["drop group", "drop role"]) {
         (Step::DropGroups { if_exists: t.words("if exists"), names: names(t)? }, "DROP ROLE")
     } else if t.words("alter group") {
-        let (groups, adds) = (vec![t.identifier()?], !t.words("drop user"));
+        let groups = vec![t.identifier()?];
+        let adds = !t.words("drop user");
         if adds {
             t.require("add user")?;
         }
@@ -196,7 +198,8 @@ fn table_rule(t: &mut Syntax<'_, '_>) -> Result<Option<Step>, Error> {
     } else if !t.any(&["alter column", "alter"]) {
         return Ok(None);
     }
-    let (column, is_masked) = (t.identifier()?, t.words("set mask"));
+    let column = t.identifier()?;
+    let is_masked = t.words("set mask");
     Ok((is_masked || t.words("drop mask")).then_some(Step::Mask { table, column, is_masked }))
 }
 
@@ -263,8 +266,10 @@ fn recipients(t: &mut Syntax<'_, '_>, adds: bool) -> Result<Vec<String>, Error> 
 }
 
 fn policy(t: &mut Syntax<'_, '_>, tag: &str) -> Result<Step, Error> {
-    let (is_new, is_drop) = (tag == "CREATE POLICY", tag == "DROP POLICY");
-    let (if_exists, name) = (is_drop && t.words("if exists"), t.identifier()?);
+    let is_new = tag == "CREATE POLICY";
+    let is_drop = tag == "DROP POLICY";
+    let if_exists = is_drop && t.words("if exists");
+    let name = t.identifier()?;
     t.require("on")?;
     let table = t.name()?;
     let edit = if is_drop {

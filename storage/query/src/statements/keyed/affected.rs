@@ -123,7 +123,8 @@ impl<'a> Derivation<'a> {
     /// Returns whether a key of one part can be derived, with or without links.
     pub fn can_derive(&mut self, plan: &LogicalPlan, part: &Expr, with_links: bool) -> bool {
         let Some(key) = Key::of(plan, vec![part.clone()]) else { return false };
-        let (steps, links) = (self.steps.len(), self.links);
+        let steps = self.steps.len();
+        let links = self.links;
         self.links = if with_links { links } else { 0 };
         let found = self.keys(plan, &key);
         self.steps.truncate(steps);

@@ -50,7 +50,8 @@ impl Equality {
         let is_char = |(plan, expr): (&LogicalPlan, &Expr)| {
             matches!(declared::of_value(expr, &[plan]), Some(SqlType::Char(_)))
         };
-        let ((from_type, own), (to_type, other)) = (typed(from)?, typed(to)?);
+        let (from_type, own) = typed(from)?;
+        let (to_type, other) = typed(to)?;
         let is_exact = are_interchangeable(&from_type, &to_type)
             && (!is_text(&from_type) || is_char(from) == is_char(to));
         is_exact.then_some(Self { from: own, to: other, rejects_null })
@@ -80,7 +81,9 @@ fn operands(condition: &Expr) -> Vec<(&Expr, &Expr, bool)> {
     for part in split_conjunction(condition) {
         let Expr::BinaryExpr(BinaryExpr { left, op, right }) = part else { continue };
         if matches!(op, Operator::Eq | Operator::IsNotDistinctFrom) {
-            let (left, right, rejects_null) = (&**left, &**right, *op == Operator::Eq);
+            let left = &**left;
+            let right = &**right;
+            let rejects_null = *op == Operator::Eq;
             found.extend([(left, right, rejects_null), (right, left, rejects_null)]);
         }
     }
@@ -237,7 +240,8 @@ fn coalesced(join: &Join, expr: &Expr) -> Option<[Expr; 2]> {
         let mut own: Vec<Expr> = columns.iter().filter_map(|c| of(join, c)).collect();
         if own.len() > 1 { Some(coalesce(own)) } else { own.pop() }
     };
-    let (left, right) = (side(on_left)?, side(on_right)?);
+    let left = side(on_left)?;
+    let right = side(on_right)?;
     let is_same = |a: &Expr, b: &Expr| coalesced_columns(a) == coalesced_columns(b);
     let is_joined = of_join(join).iter().any(|e| is_same(&e.from, &left) && is_same(&e.to, &right));
     is_joined.then_some([left, right])

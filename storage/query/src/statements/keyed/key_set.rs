@@ -46,7 +46,8 @@ impl KeySet {
     /// Creates an empty set. All values are cast to `types` before they are compared.
     pub(super) fn new(types: Vec<DataType>) -> Result<Self, ArrowError> {
         let converter = RowConverter::new(types.iter().cloned().map(SortField::new).collect())?;
-        let (keys, projections) = (HashSet::new(), Mutex::default());
+        let keys = HashSet::new();
+        let projections = Mutex::default();
         Ok(Self { types, converter, keys, hints: vec![0; HINTS], projections })
     }
 

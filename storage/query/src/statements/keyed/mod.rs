@@ -210,12 +210,16 @@ impl KeyedQuery {
             let input = changed.iter().position(|of| self.reads.tables[of.input].name == name)?;
             Some(ChangedScan { input, columns: Some(changed[input].rows.first()?.schema()) })
         };
-        let (plan, mut derivation) = (&*self.plan, Derivation::new(&of_scan));
-        let (mut columns, mut key) = (Vec::new(), Key { exprs: Vec::new(), types: Vec::new() });
+        let plan = &*self.plan;
+        let mut derivation = Derivation::new(&of_scan);
+        let mut columns = Vec::new();
+        let mut key = Key { exprs: Vec::new(), types: Vec::new() };
         for name in names {
             let own = plan.schema().iter().find(|(_, field)| field.name() == name);
             let Some((own, stored)) = own.zip(stored.field_with_name(name).ok()) else { continue };
-            let (part, of, stored) = (Expr::from(own), own.1.data_type(), stored.data_type());
+            let part = Expr::from(own);
+            let of = own.1.data_type();
+            let stored = stored.data_type();
             let is_usable = match choice {
                 Choice::All => are_interchangeable(of, of),
                 _ => {

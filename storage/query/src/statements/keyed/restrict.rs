@@ -88,7 +88,9 @@ pub(super) struct Restriction<'a> {
 fn scanned(scan: &TableScan, keys: Option<&Keys>) -> DfResult<Option<f64>> {
     let provider = source_as_provider(&scan.source)?;
     let Some(table) = snapshot_of(provider.as_ref()) else { return Ok(None) };
-    let (estimate, schema, mut share) = (&table.estimate().0, provider.schema(), 1.0_f64);
+    let estimate = &table.estimate().0;
+    let schema = provider.schema();
+    let mut share = 1.0_f64;
     if let Some(keys) = keys {
         for (at, part) in keys.exprs.iter().enumerate() {
             let columns = part.column_refs().into_iter();
@@ -197,7 +199,8 @@ impl<'a> Restriction<'a> {
     fn union(&mut self, plan: &mut LogicalPlan, keys: &Keys) -> DfResult<f64> {
         let keys = keys.through(|part| has_one_type(plan, part).then(|| part.clone()))?;
         let Some(keys) = keys else { return all_rows(plan) };
-        let (schema, mut rows) = (Arc::clone(plan.schema()), 0.0);
+        let schema = Arc::clone(plan.schema());
+        let mut rows = 0.0;
         for input in inputs_mut(plan) {
             let own = keys.through(|part| rename(part, &schema, input.schema()))?;
             rows += self.visit(input, own.as_ref())?;
@@ -220,7 +223,8 @@ impl<'a> Restriction<'a> {
 
     /// Restricts a window to the partitions that have a row of the keys, which are over its input.
     fn partitions(&mut self, plan: &mut LogicalPlan, keys: &Keys) -> DfResult<f64> {
-        let (link, rows) = (partition(plan), all_rows(plan)?);
+        let link = partition(plan);
+        let rows = all_rows(plan)?;
         let Some(input) = inputs_mut(plan).pop().filter(|_| self.probes > 0) else {
             return Ok(rows);
         };
@@ -245,7 +249,8 @@ impl<'a> Restriction<'a> {
             for (at, part) in keys.exprs.iter().enumerate() {
                 let is_column = part.try_as_col().is_some() && on_side(join, side, part).is_some();
                 if is_column && !keys.set.has_null(at)? {
-                    (required, is_in_each_row[side]) = (Some(side), true);
+                    required = Some(side);
+                    is_in_each_row[side] = true;
                 }
             }
         }
@@ -273,11 +278,13 @@ impl<'a> Restriction<'a> {
         let leaders = (0..2).filter(|side| is_in_each_row[*side] && sides[*side].is_some());
         let leader = leaders.min_by(|a, b| rows[*a].total_cmp(&rows[*b]));
         let first = leader.unwrap_or(0);
-        let (equalities, other_rows) = (from_side(join, first), rows[1 - first]);
+        let equalities = from_side(join, first);
+        let other_rows = rows[1 - first];
         let mut inputs = [Arc::make_mut(&mut join.left), Arc::make_mut(&mut join.right)];
         inputs.rotate_left(first);
         sides.rotate_left(first);
-        let ([input, other], [keys, mut other_keys]) = (inputs, sides);
+        let [input, other] = inputs;
+        let [keys, mut other_keys] = sides;
 
         let rows = self.visit(input, keys.as_ref())?;
         let pairing = Equality::pairing(input, &equalities).filter(|_| other_rows > 0.0);
@@ -294,7 +301,8 @@ impl<'a> Restriction<'a> {
 
     /// Restricts the subqueries in a node's expressions. `keys` are over its input.
     fn subqueries(&mut self, plan: &mut LogicalPlan, keys: &Keys) -> DfResult<f64> {
-        let (node, mut rows): (&LogicalPlan, _) = (plan, 0.0);
+        let node: &LogicalPlan = plan;
+        let mut rows = 0.0;
         let Some(input) = node.inputs().pop().filter(|_| !subqueries(node).is_empty()) else {
             return Ok(rows);
         };

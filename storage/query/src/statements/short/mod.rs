@@ -282,7 +282,8 @@ impl ShortQuery {
         let planner = &self.plan.planner;
         let Some(addresses) = lookup.reader.locate(&self.values).await else {
             if lookup.reader.has_own_index(&self.values) {
-                let (reader, values) = (Arc::clone(&lookup.reader), self.values.clone());
+                let reader = Arc::clone(&lookup.reader);
+                let values = self.values.clone();
                 let work = async move {
                     reader.request_indexes(&values).await;
                     Ok::<_, Error>(())

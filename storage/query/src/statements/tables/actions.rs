@@ -65,7 +65,8 @@ impl KeyLog<'_> {
         old: &RecordBatch,
         new: &RecordBatch,
     ) -> Result<(), Error> {
-        let (count, mut values) = (old.num_rows(), old.columns().to_vec());
+        let count = old.num_rows();
+        let mut values = old.columns().to_vec();
         if count == 0 {
             return Ok(());
         } else if !self.kinds.contains(&kind) {
@@ -93,7 +94,8 @@ impl KeyLog<'_> {
             let names: Vec<_> = (0..columns.len()).map(|at| format!("new_{at}")).collect();
             edit.plan(&format!("SELECT {} FROM {from}", values.join(", ")), &names).boxed().await?;
         }
-        let (parent, rows) = (key.to_owned(), edit.finish().boxed().await?);
+        let parent = key.to_owned();
+        let rows = edit.finish().boxed().await?;
         Ok((!kinds.is_empty()).then_some(ChangedKeys { parent, columns, kinds, rows }))
     }
 }
@@ -123,7 +125,8 @@ impl Execution<'_> {
         for age in ["old", "new"] {
             let positions = columns.iter().filter_map(|name| table.position(name));
             for (number, at) in positions.enumerate() {
-                let (name, (column, listed)) = (format!("{age}_{number}"), &table.columns[at]);
+                let name = format!("{age}_{number}");
+                let (column, listed) = &table.columns[at];
                 fields.extend(stored.get(at).map(|field| field.clone().with_name(&name)));
                 let named = table.type_names.get(column);
                 view.type_names.extend(named.map(|of| (name.clone(), of.clone())));
@@ -139,7 +142,8 @@ impl Execution<'_> {
 
     /// Runs the actions for the keys that the statement has changed. They do not count as its rows.
     pub(super) async fn run_actions(&mut self) -> Result<(), Error> {
-        let (count, returned) = (self.count, self.returned.take());
+        let count = self.count;
+        let returned = self.returned.take();
         for _ in 0..MAX_ROUNDS {
             let Some(keys) = self.changed_keys.pop_front() else { break };
             let mut all = Vec::new();
@@ -164,7 +168,8 @@ impl Execution<'_> {
             );
             return Err(Error::new(ErrorCode::ResourceExhausted, message));
         }
-        (self.count, self.returned) = (count, returned);
+        self.count = count;
+        self.returned = returned;
         Ok(())
     }
 
@@ -191,7 +196,8 @@ impl Execution<'_> {
             ReferentialAction::SetDefault => format!("{column} = DEFAULT"),
             _ => format!("{column} = k.new_{at}"),
         });
-        let (mut parts, child) = (self.begin_parts(), quote::identifier(&reference.child));
+        let mut parts = self.begin_parts();
+        let child = quote::identifier(&reference.child);
         let held = self.hold(&mut parts, keys.rows.clone(), "")?;
         let from = format!("{held} AS k WHERE {condition}");
         let table = self.table_at(&reference.child)?.clone();
@@ -232,7 +238,8 @@ impl Execution<'_> {
         cascade: bool,
     ) -> Result<(), Error> {
         let references = if cascade { self.views.references() } else { Vec::new() };
-        let (mut pending, mut done) = (names.to_vec(), BTreeSet::new());
+        let mut pending = names.to_vec();
+        let mut done = BTreeSet::new();
         while let Some(name) = pending.pop() {
             let (key, _) = self.table(&name)?;
             if done.insert(key.clone()) {

@@ -98,13 +98,15 @@ impl Execution<'_> {
         old: &SavedTable,
         how: &Alteration,
     ) -> Result<(), Error> {
-        let (mut view, mut rows) = (old.clone(), self.rows_of(key, old)?);
+        let mut view = old.clone();
+        let mut rows = self.rows_of(key, old)?;
         let position = |column: &str| old.position(column).ok_or_else(|| no_column(key, column));
         let mut fields = rows.fields(old)?;
         // The former name of each column that keeps its values, and the expressions of the others.
         let mut kept: BTreeMap<_, _> =
             old.column_names().into_iter().zip(old.column_names()).collect();
-        let (mut computed, mut rewrites) = (BTreeMap::new(), true);
+        let mut computed = BTreeMap::new();
+        let mut rewrites = true;
         let named: &[_] =
             if let Alteration::Add { columns, .. } = how { columns.named.as_slice() } else { &[] };
         match how {

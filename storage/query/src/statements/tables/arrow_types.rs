@@ -27,7 +27,8 @@ pub(super) struct SentColumn {
 impl SentColumn {
     /// Fails if no table can store the field's type.
     pub fn new(field: &FieldRef) -> Result<Self, Error> {
-        let (name, sent) = (field.name(), field.data_type());
+        let name = field.name();
+        let sent = field.data_type();
         let stored = match field.extension_type_name() {
             Some(JSON) if sent.is_string() => Ok(DataType::Utf8),
             Some(UUID) if *sent == DataType::FixedSizeBinary(16) => Ok(DataType::Utf8),

@@ -183,10 +183,12 @@ impl Edit<'_> {
         with: &Fragment,
     ) -> Result<RecordBatch, Error> {
         let is_ordered = is_ordered(&self.table, rows);
-        let (mut groups, mut others) = (Vec::<Group>::new(), Vec::new());
+        let mut groups = Vec::<Group>::new();
+        let mut others = Vec::new();
         for (column, name) in columns.iter().enumerate() {
             let takes_fractions = self.table.cast_type(name).is_some_and(|of| reads_fractions(&of));
-            let (first, is_typed) = (groups.len(), self.table.cast_type(name).is_some());
+            let first = groups.len();
+            let is_typed = self.table.cast_type(name).is_some();
             let values = rows.iter().map(|row| &row[column]);
             let is_discarded = overriding.discards(&self.table, name);
             let takes_default =

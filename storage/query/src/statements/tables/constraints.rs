@@ -79,7 +79,8 @@ pub(super) async fn verify(
             filter =
                 format!("EXISTS (SELECT 1 FROM {} AS n WHERE {})", keys(new), same.join(" AND "));
         }
-        let (from, names) = (keys(&all), names.join(", "));
+        let from = keys(&all);
+        let names = names.join(", ");
         let sql = format!(
             "SELECT 1 FROM {from} AS t WHERE {filter} GROUP BY {names} HAVING count(*) > 1"
         );

@@ -30,7 +30,8 @@ impl Execution<'_> {
         (key, mut view): (&str, SavedTable),
         columns: &Columns,
     ) -> Result<(), Error> {
-        let (mut fields, mut declared) = (Vec::new(), 0);
+        let mut fields = Vec::new();
+        let mut declared = 0;
         for like in &columns.likes {
             self.append(&mut view, &mut fields, &columns.all[declared..like.position]).await?;
             self.copy_columns(&mut view, &mut fields, like).boxed().await?;
@@ -65,8 +66,8 @@ impl Execution<'_> {
 
     /// Returns the source of `LIKE` with its key, if it is a SQL table or a view.
     fn source_of(&self, like: &Like) -> Result<Option<(String, SavedRelation)>, Error> {
-        let (scope, (schema, name)) =
-            (&self.reader.scope, like.source.split(&self.reader.scope.slug)?);
+        let scope = &self.reader.scope;
+        let (schema, name) = like.source.split(&self.reader.scope.slug)?;
         let found = scope.view_named(schema.or(scope.listed_schema_of(name)?), name)?;
         Ok(found.map(|(key, view)| (key, SavedRelation::clone(&view))))
     }

@@ -108,7 +108,8 @@ impl<'a> Edit<'a> {
         rows: Rows,
     ) -> Self {
         let added = rows.emptied();
-        let (key, (deleted, sources)) = (key.to_owned(), Default::default());
+        let key = key.to_owned();
+        let (deleted, sources) = Default::default();
         Self {
             reader,
             by,
@@ -214,7 +215,8 @@ impl<'a> Edit<'a> {
             for (at, stored) in step.stored.iter().zip(stored) {
                 values[*at] = Arc::clone(stored);
             }
-            let (count, carried) = (batch.num_rows(), rest[..step.carried].to_vec());
+            let count = batch.num_rows();
+            let carried = rest[..step.carried].to_vec();
             let rows = Affected {
                 own: batch_of(columns, values, count)?,
                 carried: batch_of(&numbered(step.carried), carried, count)?,
@@ -247,8 +249,10 @@ impl<'a> Edit<'a> {
         casts: bool,
     ) -> Result<(), Error> {
         self.rows.lineage.supply = Supply::Mixed;
-        let (mut names, mut all) = (names.to_vec(), rows.columns().to_vec());
-        let (mut positions, mut values) = (Vec::new(), Vec::new());
+        let mut names = names.to_vec();
+        let mut all = rows.columns().to_vec();
+        let mut positions = Vec::new();
+        let mut values = Vec::new();
         for (at, name) in names.iter().enumerate().filter(|_| casts) {
             self.require_places(name, &all[at])?;
             let stored = self.rows.layout.schema.field_with_name(name).map_err(failed)?.data_type();
@@ -274,7 +278,8 @@ impl<'a> Edit<'a> {
             }
             all.extend_from_slice(defaults);
         }
-        let (own, carried) = (batch_of(&names, all, rows.num_rows())?, rows.project(&[]));
+        let own = batch_of(&names, all, rows.num_rows())?;
+        let carried = rows.project(&[]);
         self.apply(Kind::Insert, Affected { own, carried: carried.map_err(failed)? }).boxed().await
     }
 
@@ -326,7 +331,9 @@ impl<'a> Edit<'a> {
         }
         let rows = sequences::fill(&self.planner.scope, &self.table, rows).boxed().await?;
         self.widen(&rows).boxed().await?;
-        let (scope, layout, table) = (&self.planner.scope, &self.rows.layout, &self.table);
+        let scope = &self.planner.scope;
+        let layout = &self.rows.layout;
+        let table = &self.table;
         let rows = conform(&rows, &layout.schema, |name| {
             let values: ArrayRef = match name {
                 "_built_at" => Arc::new(
@@ -351,9 +358,11 @@ impl<'a> Edit<'a> {
 
     /// Widens the columns without a declared scale whose storage would change one of these values.
     async fn widen(&mut self, rows: &RecordBatch) -> Result<(), Error> {
-        let (mut fields, mut is_changed) = (self.rows.fields(&self.table)?, false);
+        let mut fields = self.rows.fields(&self.table)?;
+        let mut is_changed = false;
         for (field, (_, listed)) in fields.iter_mut().zip(&mut self.table.columns) {
-            let (stored, wide) = (field.data_type(), widest(field.data_type()));
+            let stored = field.data_type();
+            let wide = widest(field.data_type());
             let values = rows.column_by_name(field.name()).filter(|values| {
                 (wide != *stored || wide.is_decimal())
                     && values.data_type() != stored

@@ -317,7 +317,8 @@ impl Execution<'_> {
     }
 
     fn find(&self, written: &ViewName, is_optional: bool) -> Result<Option<Found>, Error> {
-        let (scope, (schema, name)) = (&self.reader.scope, written.split(&self.reader.scope.slug)?);
+        let scope = &self.reader.scope;
+        let (schema, name) = written.split(&self.reader.scope.slug)?;
         let schema = schema.or(scope.listed_schema_of(name)?);
         if let Some((key, view)) = scope.view_named(schema, name)? {
             require_migrated(&key, &view)?;

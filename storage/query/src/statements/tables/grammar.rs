@@ -45,7 +45,8 @@ pub(super) fn parse(sql: &Sql) -> Result<Option<Change>, Error> {
 
 fn statement(p: &mut Parser<'_>, sql: &Parts<'_>) -> Parsed<Option<Change>> {
     // The tokens of each part of the statement.
-    let (mut with, mut parts) = (With::default(), Vec::new());
+    let mut with = With::default();
+    let mut parts = Vec::new();
     if p.parse_keyword(Keyword::WITH) {
         with.is_recursive = p.parse_keyword(Keyword::RECURSIVE);
         with.items = p.parse_comma_separated(|p| {
@@ -293,7 +294,8 @@ fn overriding(p: &mut Parser<'_>) -> Parsed<Overriding> {
 }
 
 fn insert(p: &mut Parser<'_>, sql: &Parts<'_>) -> Parsed<Action> {
-    let (columns, overriding) = (column_list(p), overriding(p)?);
+    let columns = column_list(p);
+    let overriding = overriding(p)?;
     let source = if p.parse_keywords(&[Keyword::DEFAULT, Keyword::VALUES]) {
         Source::Values(vec![Vec::new()])
     } else if let Ok(rows) = p.try_parse(|p| values(p, sql)) {
@@ -338,7 +340,9 @@ fn parameters(query: &Query) -> Vec<Option<usize>> {
 }
 
 fn on_conflict(p: &mut Parser<'_>, sql: &Parts<'_>) -> Parsed<OnConflict> {
-    let (mut key, mut predicate, mut constraint) = (Vec::new(), None, None);
+    let mut key = Vec::new();
+    let mut predicate = None;
+    let mut constraint = None;
     if p.parse_keywords(&[Keyword::ON, Keyword::CONSTRAINT]) {
         constraint = Some(name(p)?);
     } else if p.peek_token_ref().token == Token::LParen {
@@ -413,7 +417,8 @@ fn effect(p: &mut Parser<'_>, sql: &Parts<'_>, rows: Match) -> Parsed<Effect> {
         Ok(Effect::Insert(Assignments::default()))
     } else {
         p.expect_keyword_is(Keyword::INSERT)?;
-        let (columns, overriding) = (column_list(p), overriding(p)?);
+        let columns = column_list(p);
+        let overriding = overriding(p)?;
         p.expect_keyword_is(Keyword::VALUES)?;
         Ok(Effect::Insert(Assignments { columns, overriding, values: expressions(p, sql)? }))
     }

@@ -112,7 +112,8 @@ impl ViewChange {
             if self.renamed.values().any(|from| from == key) {
                 continue;
             }
-            let ((schema, name), new) = (view.address(key), self.views.all.get(key));
+            let (schema, name) = view.address(key);
+            let new = self.views.all.get(key);
             for grantee in &view.grantees {
                 if !new.is_some_and(|new| new.grantees.contains(grantee)) {
                     let [schema, name, grantee] =

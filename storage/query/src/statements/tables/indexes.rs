@@ -146,7 +146,8 @@ impl Execution<'_> {
         &self,
         name: &'n ViewName,
     ) -> Result<(Vec<String>, &'n str), Error> {
-        let (scope, mut keys) = (&self.reader.scope, Vec::new());
+        let scope = &self.reader.scope;
+        let mut keys = Vec::new();
         let (schema, name) = name.split(&scope.slug)?;
         for (key, view) in &self.views.all {
             let Some(table) = view.table_definition() else { continue };

@@ -96,7 +96,8 @@ impl Execution<'_> {
     /// The future is boxed because it runs other statements.
     pub(super) fn ingest<'a>(&'a mut self, ingest: &'a Ingest) -> BoxFuture<'a, Result<(), Error>> {
         Box::pin(async move {
-            let (to, rows) = (&ingest.to, ingest.rows.lock().take());
+            let to = &ingest.to;
+            let rows = ingest.rows.lock().take();
             let mut rows = rows.ok_or_else(|| invalid("a bulk ingestion can run only once"))?;
             let first = rows.try_next().await?.filter(|first| first.num_columns() > 0);
             let first = first.ok_or_else(|| {
@@ -137,7 +138,8 @@ impl Execution<'_> {
                 feed.push(&batch).await?;
             }
             feed.flush().await?;
-            let (changed, count) = (edit.finish().boxed().await?, edit.count);
+            let changed = edit.finish().boxed().await?;
+            let count = edit.count;
             drop(edit);
             self.count = count;
             if count > 0 || is_pending {
@@ -156,7 +158,8 @@ impl Execution<'_> {
 
     /// Drops a table, but keeps the views that read it. The commit checks them against the new one.
     async fn drop_replaced(&mut self, key: String, name: &str) -> Result<(), Error> {
-        let (before, keys) = (self.views.clone(), BTreeSet::from([key]));
+        let before = self.views.clone();
+        let keys = BTreeSet::from([key]);
         let readers = &self.views.readers_of(&keys) - &keys;
         let readers: Vec<_> =
             readers.iter().filter_map(|key| self.views.all.remove_entry(key)).collect();
@@ -284,7 +287,8 @@ async fn convert(edit: &mut Edit<'_>, column: &str, values: ArrayRef) -> Result<
         Fitted::Assigned(values) => values,
     };
     edit.require_places(column, &values)?;
-    let (cast, count) = ([edit.table.assigned(column, "c0")], values.len());
+    let cast = [edit.table.assigned(column, "c0")];
+    let count = values.len();
     let computed =
         queries::compute(&edit.planner.scope, &cast, vec![values], count).boxed().await?;
     Ok(computed.column(0).clone())

@@ -70,8 +70,10 @@ pub(super) async fn trace(
     columns: &[String],
 ) -> Result<(), Error> {
     let Query { planner, planned, reads } = query;
-    let (views, mut known) = (planner.scope.saved_views()?, BTreeMap::new());
-    (lineage.snapshot, lineage.now) = (planner.scope.version, planner.scope.overlay.now_us);
+    let views = planner.scope.saved_views()?;
+    let mut known = BTreeMap::new();
+    lineage.snapshot = planner.scope.version;
+    lineage.now = planner.scope.overlay.now_us;
     let is_temporary_view = |read: &String| {
         let view = read.strip_prefix("gold.").and_then(|key| views.all.get(key));
         view.is_some_and(|view| view.is_temporary() && !view.is_table())
@@ -116,8 +118,8 @@ pub(super) async fn remember(
     sql: String,
     columns: BTreeMap<String, String>,
 ) -> Result<(), Error> {
-    let (views, reads) =
-        (planner.scope.saved_views()?, check::relations_in(planner, &sql, None).await?);
+    let views = planner.scope.saved_views()?;
+    let reads = check::relations_in(planner, &sql, None).await?;
     let zone = planner.scope.session_settings.zone.as_deref().map(str::to_owned);
     // The definitions that stand for its tables later have no such column.
     let needed = views.needed_by(&reads);

@@ -98,7 +98,8 @@ impl Execution<'_> {
         let Main::Query(query) = &change.main else {
             return Err(invalid("a table must be defined by a query"));
         };
-        let (digest, mut parts) = (Exposure::digest(&view.sql), self.begin_parts());
+        let digest = Exposure::digest(&view.sql);
+        let mut parts = self.begin_parts();
         let with = match has_rows {
             true => self.run_with(&change.with, &mut parts).boxed().await?,
             false => change.with.clause(&with::described(&change.with)),
@@ -213,7 +214,8 @@ impl Execution<'_> {
         parts: &mut Parts,
         is_inner: bool,
     ) -> Result<Outcome, Error> {
-        let (candidates, (key, before)) = (self.candidates.take(), self.table(&change.name)?);
+        let candidates = self.candidates.take();
+        let (key, before) = self.table(&change.name)?;
         let old = self.rows_of(&key, &before)?;
         let merged = self.merge_source(change, with).boxed().await?;
         let shown = self.shown(change, with, before.with_rows(old.clone())).boxed().await?;
@@ -226,7 +228,8 @@ impl Execution<'_> {
         edit.planner.scope.views.converts_dates = true;
         let has_zone = self.reader.scope.session_settings.zone.is_some();
         let dated = old.layout.schema.fields().iter().filter(|own| has_zone && has_dates(own));
-        let (dated, carried) = (dated.map(|own| own.name().clone()), returning::carried(&shown));
+        let dated = dated.map(|own| own.name().clone());
+        let carried = returning::carried(&shown);
         let mut steps = Steps {
             change,
             with,
@@ -236,7 +239,8 @@ impl Execution<'_> {
             watched: watched_columns(&self.views, &key),
             address: ADDRESS,
         };
-        let (mut holder, mut old) = (self.holder(&shown)?, candidates.unwrap_or(old));
+        let mut holder = self.holder(&shown)?;
+        let mut old = candidates.unwrap_or(old);
         let all = match &change.action {
             Action::Insert { conflict: None, .. } => {
                 edit.returned = holder.take();
@@ -300,7 +304,8 @@ impl Execution<'_> {
             || table.definition != before.definition
             || before.rows().is_some()
             || earlier.is_some();
-        let (count, sources) = (edit.count, std::mem::take(&mut edit.sources));
+        let count = edit.count;
+        let sources = std::mem::take(&mut edit.sources);
         let deleted = std::mem::take(&mut edit.deleted);
         drop((edit, holder));
         self.changed_keys.extend(changed_keys);
@@ -345,7 +350,8 @@ impl Execution<'_> {
         else {
             return Ok(());
         };
-        let (with, overriding) = (steps.with, *overriding);
+        let with = steps.with;
+        let overriding = *overriding;
         match source {
             Source::Values(rows) => {
                 let columns = steps.table.targets(listed, rows.first().map_or(0, Vec::len))?;

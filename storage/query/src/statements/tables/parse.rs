@@ -168,7 +168,8 @@ fn definition(s: &mut Syntax<'_, '_>) -> Result<Option<Write>, Error> {
     } else if s.any(&["alter view", "alter materialized view"]) {
         alter::relation(s, true)?
     } else if s.words("alter index") {
-        let (if_exists, name) = (s.words("if exists"), s.name()?);
+        let if_exists = s.words("if exists");
+        let name = s.name()?;
         s.require("rename to")?;
         Write::RenameIndex { name, if_exists, new: s.identifier()? }
     } else if s.words("alter schema") {
@@ -180,7 +181,8 @@ fn definition(s: &mut Syntax<'_, '_>) -> Result<Option<Write>, Error> {
     } else if s.any(&["drop index concurrently", "drop index"]) {
         Write::DropIndexes(dropped(s)?)
     } else if s.words("drop schema") {
-        let (if_exists, name) = (s.words("if exists"), s.identifier()?);
+        let if_exists = s.words("if exists");
+        let name = s.identifier()?;
         Write::DropSchema { name, if_exists, cascade: s.cascade() }
     } else if s.any(&["truncate table", "truncate"]) {
         let names = s.list(table::only_name)?;

@@ -25,7 +25,8 @@ pub(crate) fn probes(scope: &Scope, statement: &WriteStatement) -> Result<Vec<Sq
         }
         _ => return Ok(Vec::new()),
     };
-    let (definitions, mut queries) = (with::described(&change.with), Vec::new());
+    let definitions = with::described(&change.with);
+    let mut queries = Vec::new();
     let parts = change.with.items.iter().map(|item| &item.body).chain([&change.main]);
     for (at, part) in parts.enumerate() {
         let with = change.with.clause(&definitions[..at]);
@@ -52,7 +53,9 @@ fn of_table(scope: &Scope, change: &TableChange, with: &Fragment) -> Result<Vec<
         return Ok(Vec::new());
     };
     let address = table.columns.first().map_or(ADDRESS, |(name, _)| name.as_str());
-    let (dated, carried, mut queries) = (Vec::new(), Vec::new(), Vec::new());
+    let dated = Vec::new();
+    let carried = Vec::new();
+    let mut queries = Vec::new();
     let steps = Steps { change, with, table: &table, dated, carried, watched: Vec::new(), address };
     let all = match &change.action {
         Action::Modify { clause, .. } => vec![steps.modify(clause)?],

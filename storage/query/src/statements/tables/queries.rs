@@ -152,7 +152,8 @@ pub(super) async fn qualified(planner: &Planner, sql: &str, by: &Author) -> Resu
     let views = planner.scope.saved_views()?;
     // This reports the errors and limits of the text.
     check::relations_in(planner, sql, by.first).await?;
-    let (scope, mut sql) = (planner.scope.clone(), sql.to_owned());
+    let scope = planner.scope.clone();
+    let mut sql = sql.to_owned();
     let rewrite = async move {
         let Ok(Statement::Statement(mut statement)) = dialect::parse(&sql) else { return Ok(sql) };
         let mut schemas = BTreeMap::new();
@@ -179,8 +180,8 @@ pub(super) async fn plan_stored(
     host: &dyn WriteHost,
     sql: &Sql,
 ) -> Result<Query, Error> {
-    let (views, reads) =
-        (caller.scope.saved_views()?, check::relations_in(caller, sql, None).await?);
+    let views = caller.scope.saved_views()?;
+    let reads = check::relations_in(caller, sql, None).await?;
     let mut planner = caller.clone();
     if marts_read::may_be_among(&caller.scope, &reads)? {
         let planned = caller.with_empty_marts()?.plan_statement(sql).await?;
@@ -208,7 +209,8 @@ pub(super) async fn compute(
     count: usize,
 ) -> Result<RecordBatch, Error> {
     inputs.push(Arc::new(NullArray::new(count)));
-    let (mut scope, rows) = (scope.clone(), batch_of(&numbered(inputs.len()), inputs, count)?);
+    let mut scope = scope.clone();
+    let rows = batch_of(&numbered(inputs.len()), inputs, count)?;
     scope.views.inserted = Some(Relation::from_batches(rows.schema(), vec![rows])?);
     // Several partitions would change the order.
     scope.overlay.partitions = Some(1);

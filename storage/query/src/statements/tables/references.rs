@@ -61,7 +61,9 @@ impl Execution<'_> {
         key: &str,
         all: &[NewConstraint],
     ) -> Result<Vec<String>, Error> {
-        let (mut all, mut added, mut names) = (Vec::from_iter(all), Vec::new(), Vec::new());
+        let mut all = Vec::from_iter(all);
+        let mut added = Vec::new();
+        let mut names = Vec::new();
         // A foreign key can reference a key that follows it.
         all.sort_by_key(|new| matches!(new.rule, Rule::Foreign { .. }));
         for new in all {
@@ -111,8 +113,8 @@ impl Execution<'_> {
             self.put(key.to_owned(), view);
         }
         if !added.is_empty() {
-            let (planner, view) =
-                (queries::writing(&self.reader.scope)?, Arc::clone(&self.views.all[key]));
+            let planner = queries::writing(&self.reader.scope)?;
+            let view = Arc::clone(&self.views.all[key]);
             constraints::verify(&planner, (key, &*view), &added, None).boxed().await?;
         }
         Ok(names)
@@ -130,7 +132,8 @@ impl Execution<'_> {
         let has_action = [on_delete, on_update] != [ReferentialAction::NoAction; 2];
         // The table can reference itself.
         self.reader = self.reader.with_draft(self.views.clone())?;
-        let ((parent_key, parent), child) = (self.table(parent)?, &self.views.all[key]);
+        let (parent_key, parent) = self.table(parent)?;
+        let child = &self.views.all[key];
         if parent.is_temporary() != child.is_temporary() {
             return Err(invalid("a foreign key cannot link a temporary table and a permanent one"));
         }
@@ -212,7 +215,8 @@ pub(super) async fn recheck_references(planner: &Planner, committed: &Views) -> 
 /// Returns the foreign keys from and to the tables that differ between two states.
 fn affected(before: &Views, after: &Views) -> Vec<Reference> {
     let is_unchanged = |key: &String| {
-        let (old, new) = (before.all.get(key), &after.all[key]);
+        let old = before.all.get(key);
+        let new = &after.all[key];
         old.is_some_and(|old| {
             old.table_definition() == new.table_definition() && old.rows() == new.rows()
         })
@@ -263,7 +267,8 @@ async fn verify(
             if !rows.has_added() {
                 return Ok(());
             }
-            let (mut planner, new) = (planner, rows.added());
+            let mut planner = planner;
+            let new = rows.added();
             let all = Rows::of(&planner.scope, &rows.host, parent, target)?;
             let near = all.referenced_by(&new, &[(referenced, columns)])?;
             queries::show(&mut planner, parent, target.with_rows(near))?;
@@ -286,7 +291,8 @@ async fn require_parents(
     let names: Vec<_> = (0..columns.len()).map(output).collect();
     let same: Vec<_> = names.iter().map(|name| format!("c.{name} = p.{name}")).collect();
     let has_key = |table: &str| {
-        let (keys, same) = (select_list(referenced), same.join(" AND "));
+        let keys = select_list(referenced);
+        let same = same.join(" AND ");
         format!("EXISTS (SELECT 1 FROM (SELECT {keys} FROM {table}) AS p WHERE {same})")
     };
     // With `MATCH FULL`, only a key that is entirely null is exempt.

@@ -90,7 +90,9 @@ pub(super) async fn collect(
     let sql = &query.to_sql();
     let planned = reader.plan_statement(sql).await?;
     sources.extend(attribution::relations_read(reader, sql, &planned).await?);
-    let (schema, mut batches, mut bytes) = (reader.schema(&planned).await?, Vec::new(), 0);
+    let schema = reader.schema(&planned).await?;
+    let mut batches = Vec::new();
+    let mut bytes = 0;
     let mut result = reader.run(planned).await?;
     while let Some(rows) = result.try_next().await? {
         let sizes = rows.columns().iter().map(|own| own.to_data().get_slice_memory_size());
@@ -152,7 +154,8 @@ impl Holder<'_> {
     /// Adds rows of the changed table. After the values of the other relations, `carried` can have
     /// numbers that order the rows.
     pub async fn add(&mut self, own: &RecordBatch, carried: &[ArrayRef]) -> Result<(), Error> {
-        let (count, mut carried) = (own.num_rows(), carried.iter().cloned());
+        let count = own.num_rows();
+        let mut carried = carried.iter().cloned();
         let mut all = Vec::new();
         for (at, edit) in self.tables.iter().enumerate() {
             let names = edit.table.columns.iter().filter(|(name, _)| name != ADDRESS);

@@ -119,7 +119,8 @@ impl Steps<'_> {
         let keys = self.table.unique_keys().concat();
         let mut in_keys = keys.iter().flat_map(|sql| column_uses(sql));
         step.loses_keys = set.is_none() || in_keys.any(|(name, _)| targets.contains(&name));
-        let (mut values, mut stored) = (Vec::new(), Vec::new());
+        let mut values = Vec::new();
+        let mut stored = Vec::new();
         for (at, name) in step.columns.iter().enumerate() {
             let given = targets.iter().position(|target| target == name).zip(set);
             if let Some(value) = given.map(|(at, set)| &set.values[at]) {
@@ -149,7 +150,8 @@ impl Steps<'_> {
     /// Inserts a row for each row of `from` that passes `filter`.
     fn add(&self, given: &Assignments, from: &Fragment, filter: Fragment) -> Result<Step, Error> {
         let targets = self.table.targets(&given.columns, given.values.len())?;
-        let (mut columns, mut values) = (Vec::new(), Vec::new());
+        let mut columns = Vec::new();
+        let mut values = Vec::new();
         for (name, value) in targets.into_iter().zip(&given.values) {
             if !is_default(value) && !given.overriding.discards(self.table, &name) {
                 given.overriding.admit(self.table, &name)?;
@@ -186,7 +188,9 @@ impl Steps<'_> {
         on: &Fragment,
         all: &[(Match, Clause)],
     ) -> Result<Vec<Step>, Error> {
-        let (target, own, mut steps) = (self.relation(), self.qualifier(), Vec::new());
+        let target = self.relation();
+        let own = self.qualifier();
+        let mut steps = Vec::new();
         let absent =
             |from: Fragment| compose!("AND NOT EXISTS (SELECT 1 FROM {} WHERE ({}))", from, on);
         for (at, (rows, clause)) in all.iter().enumerate() {
@@ -242,8 +246,10 @@ impl Steps<'_> {
             pairs.collect::<Vec<_>>().join(" AND ")
         };
         let parts = keys.concat();
-        let (old, new) = (keyed(&self.name(), &parts), keyed(proposed, &parts));
-        let (mut conditions, mut first) = (vec!["true".to_owned()], 0);
+        let old = keyed(&self.name(), &parts);
+        let new = keyed(proposed, &parts);
+        let mut conditions = vec!["true".to_owned()];
+        let mut first = 0;
         for key in keys {
             let on = matched("present", first, key.len());
             conditions.push(format!("NOT EXISTS (SELECT 1 FROM {old} AS present WHERE {on})"));
@@ -251,7 +257,8 @@ impl Steps<'_> {
         }
         let mut values = columns.clone();
         values.extend((0..parts.len()).map(|at| format!("lakewright_key_{at}")));
-        let (conditions, order) = (conditions.join(" AND "), quote::identifier(self.address));
+        let conditions = conditions.join(" AND ");
+        let order = quote::identifier(self.address);
         // The rows are returned in the order in which they were proposed.
         let carried = self.change.returning.iter().map(|_| format!("excluded.{order}"));
         let carried: Vec<_> = carried.collect();
@@ -284,7 +291,8 @@ pub(super) fn arbiters(
     conflict: &OnConflict,
 ) -> Result<Vec<Vec<String>>, Error> {
     let Some(table) = views.table(key) else { return Ok(Vec::new()) };
-    let (mut keys, mut wanted) = (table.unique_keys(), vec![conflict.key.clone()]);
+    let mut keys = table.unique_keys();
+    let mut wanted = vec![conflict.key.clone()];
     if let Some(name) = &conflict.constraint {
         let named = table.definition.named.get(name);
         let mut listed = views.constraints_of(key).named.into_iter();

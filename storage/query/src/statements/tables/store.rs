@@ -286,7 +286,9 @@ async fn copy(
 
 /// Omits the table itself, and all dropped inputs but one, which erasures need to see.
 fn lasting_inputs(scope: &Scope, all: &[GoldInput], own: TableId) -> Result<Vec<GoldInput>, Error> {
-    let (view, mut kept, mut dropped) = (scope.catalog.view(), Vec::new(), None);
+    let view = scope.catalog.view();
+    let mut kept = Vec::new();
+    let mut dropped = None;
     for input in all.iter().filter(|input| input.table != own).cloned() {
         match input.is_table() && view.get::<TableIds>(&input.table)?.is_none() {
             true => dropped = Some(input),

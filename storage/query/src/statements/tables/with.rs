@@ -156,7 +156,8 @@ impl Execution<'_> {
         let sql = queries::qualified(&self.reader, &sql.printed(), self.by).boxed().await?;
         let mut planner = queries::writing(&self.reader.scope)?;
         queries::show(&mut planner, &key, table)?;
-        let (own, columns) = (rows.layout.key.clone(), names.iter().cloned().zip(names.clone()));
+        let own = rows.layout.key.clone();
+        let columns = names.iter().cloned().zip(names.clone());
         lineage::remember(&mut rows.lineage, &planner, &own, sql.clone(), columns.collect())
             .boxed()
             .await?;

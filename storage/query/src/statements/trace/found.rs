@@ -131,7 +131,8 @@ impl Found {
         }
         let total = self.rows.len().max(self.matched);
         self.rows.truncate(limit);
-        let (others, notices) = (total - self.rows.len(), notices.into_iter().collect());
+        let others = total - self.rows.len();
+        let notices = notices.into_iter().collect();
         TracedRows { rows: self.rows, others, is_exact, notices }
     }
 }

@@ -154,7 +154,8 @@ fn named(node: &Planned, rows: &Rows) -> Result<RecordBatch, Error> {
 
 impl Trace {
     async fn finish(mut self) -> Result<TracedRows, Error> {
-        let (mut queries, mut spare) = (0, COUNTING_QUERIES);
+        let mut queries = 0;
+        let mut spare = COUNTING_QUERIES;
         while let Some((query, step)) = self.pending.pop_front() {
             if self.is_full() && (!self.counts || spare == 0) {
                 self.found.has_gaps = true;
@@ -464,7 +465,8 @@ impl Trace {
                 continue;
             }
             if let Some(sql) = mart.explain.as_ref().filter(|_| is_explained) {
-                let (planned, all) = (planner.plan(sql).await?, named(node, &Rows::new())?);
+                let planned = planner.plan(sql).await?;
+                let all = named(node, &Rows::new())?;
                 for row in 0..rows.num_rows() {
                     let bound = planned.clone().bind_row(&rows.slice(row, 1), &mart.grain)?;
                     self.begin(planner.clone(), &bound, &all, through.clone())?;

@@ -19,7 +19,8 @@ async fn outer_columns(caller: &Planner, name: &str) -> Result<BTreeSet<String>,
     let planner = views::inside_view(&caller.scope, name)?;
     caller
         .run_on_query_pool(Box::pin(async move {
-            let (plan, mut found) = (planner.logical_plan(&view.sql).await?, BTreeSet::new());
+            let plan = planner.logical_plan(&view.sql).await?;
+            let mut found = BTreeSet::new();
             let walk = plan.apply_with_subqueries(|node| {
                 if let LogicalPlan::Subquery(subquery) = node {
                     found.extend(subquery.outer_ref_columns.iter().map(ToString::to_string));

@@ -170,7 +170,8 @@ async fn check_metrics_of(
             continue;
         }
         if let Some(fault) = check::check_metrics(&planner, pack).await?.first() {
-            let (pack, why) = (pack.pack.name(), &fault.message);
+            let pack = pack.pack.name();
+            let why = &fault.message;
             return Err(invalid(format!(
                 "the change would break the metrics of pack {pack}: {why}"
             )));
@@ -183,7 +184,8 @@ async fn check_metrics_of(
 async fn require_no_redirection(planner: &Planner, views: &Views, name: &str) -> Result<(), Error> {
     require_free_key(&planner.scope, name)?;
     let Some(layer) = planner.scope.locate(&SEARCH[1..], name)? else { return Ok(()) };
-    let (hidden, after) = (format!("{layer}.{name}"), planner.among(views.clone()));
+    let hidden = format!("{layer}.{name}");
+    let after = planner.among(views.clone());
     for (reader, view) in views.views() {
         if view.reads.contains(&hidden)
             && relations_in(planner, &view.sql, None).await?
@@ -259,7 +261,8 @@ pub(super) async fn output_names(
     name: &str,
     view: &SavedView,
 ) -> Result<Vec<(String, String)>, Error> {
-    let (planner, sql) = (checking(caller, views.clone(), name)?, view.sql.clone());
+    let planner = checking(caller, views.clone(), name)?;
+    let sql = view.sql.clone();
     let names = async move {
         let plan = planner.logical_plan(&sql).await?;
         check_size(&plan)?;
@@ -327,7 +330,8 @@ fn named_relations(
     if !matches!(statement, DfStatement::Statement(s) if matches!(**s, Statement::Query(_))) {
         return Err(invalid("a view must be defined by a query"));
     }
-    let (mut found, mut scope) = (BTreeSet::new(), planner.scope.clone());
+    let mut found = BTreeSet::new();
+    let mut scope = planner.scope.clone();
     scope.search = search(first);
     for named in planner.state.resolve_table_references(statement).map_err(|e| query_error(&e))? {
         let schema = named.schema().or(scope.listed_schema_of(named.table())?);

@@ -134,7 +134,8 @@ fn may_list_columns(view: &SavedView) -> bool {
 fn has_wildcard(sql: &str) -> bool {
     let Some(tokens) = tokenize(sql) else { return true };
     tokens.windows(2).enumerate().any(|(at, pair)| {
-        let (before, after) = (&pair[0].token, tokens.get(at + 2).map(|next| &next.token));
+        let before = &pair[0].token;
+        let after = tokens.get(at + 2).map(|next| &next.token);
         let starts_item = matches!(before, Token::Comma | Token::Period)
             || ["select", "distinct", "all"].iter().any(|word| is_keyword(before, word));
         let ends_item = after.is_none_or(|next| *next == Token::Comma || is_keyword(next, "from"));
@@ -174,7 +175,8 @@ pub(crate) async fn declarations(planner: &Planner, by: &Author) -> Result<Decla
         declared.query_columns.clear();
         let mut is_renamed = !view.renamed_from.is_empty();
         if may_list_columns(view) {
-            let (mut trial, plain) = (Views::clone(&views), SavedView::clone(view));
+            let mut trial = Views::clone(&views);
+            let plain = SavedView::clone(view);
             let defined = edit::define(planner, &mut trial, (key, plain), &[], by).await;
             match defined.map(|()| trial.view(key).unwrap_or(view)) {
                 Ok(tried) if own_columns(tried) != own_columns(view) => {
@@ -208,7 +210,9 @@ pub(crate) async fn declare(
         views.project.get_or_insert_default();
     }
     // A view can read one that is declared later, so all names must exist before any is resolved.
-    let (mut outline, mut unplanned, mut failed) = (views.clone(), BTreeMap::new(), Vec::new());
+    let mut outline = views.clone();
+    let mut unplanned = BTreeMap::new();
+    let mut failed = Vec::new();
     for (key, declared) in &wanted.views {
         match declared.unplanned(views.all.get(key).map(Arc::as_ref), by) {
             Ok(view) => _ = unplanned.insert(key, view),
@@ -285,7 +289,8 @@ async fn define(
     declared: &DeclaredView,
     by: &Author,
 ) -> Result<(), Error> {
-    let (own, listed) = (&declared.query_columns, declared.columns.as_slice());
+    let own = &declared.query_columns;
+    let listed = declared.columns.as_slice();
     edit::define(planner, views, (key, view), if own.is_empty() { listed } else { &[] }, by)
         .await?;
     let Some(mut view) = views.view(key).cloned() else { return Ok(()) };

@@ -210,7 +210,8 @@ pub(super) fn with_columns(
         return Err(invalid("a view must have at least one column"));
     }
     if names.len() > own.len() {
-        let (listed, own) = (names.len(), own.len());
+        let listed = names.len();
+        let own = own.len();
         return Err(invalid(format!(
             "the view names {listed} columns, but its query returns {own}"
         )));

@@ -43,7 +43,8 @@ impl ViewChange {
 
     /// Returns the new content of the pack, or `None` if the pinned version can stay.
     pub(crate) fn pack_beside_records(&self) -> Option<Views> {
-        let (old, new) = (self.old.outlined(), self.views.outlined());
+        let old = self.old.outlined();
+        let new = self.views.outlined();
         let is_same =
             self.old.records.is_some() && old.all == new.all && old.project == new.project;
         // A build needs its version of the pack.
@@ -58,7 +59,8 @@ impl ViewChange {
             masks: self.footprint.masks.clone(),
             ..RecordChange::default()
         };
-        let (mut kept, mut bytes) = (BTreeSet::new(), 0);
+        let mut kept = BTreeSet::new();
+        let mut bytes = 0;
         for (key, table) in self.views.all.iter().filter(|(_, view)| view.is_table()) {
             let record = self.record_of(key);
             kept.extend(record.map(|own| own.id));

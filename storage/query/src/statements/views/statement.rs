@@ -94,7 +94,8 @@ impl ViewStatement {
     pub(crate) fn read(s: &mut Syntax<'_, '_>) -> Result<Option<Self>, Error> {
         let start = s.mark();
         if s.words("create") {
-            let (or_replace, materialized) = (s.words("or replace"), s.words("materialized"));
+            let or_replace = s.words("or replace");
+            let materialized = s.words("materialized");
             if s.words("view") {
                 return Ok(Some(Self::Create(CreateView { materialized, ..view(s, or_replace)? })));
             }
@@ -129,7 +130,8 @@ pub(crate) fn view(s: &mut Syntax<'_, '_>, or_replace: bool) -> Result<CreateVie
     if or_replace && if_not_exists {
         return Err(invalid("OR REPLACE cannot be combined with IF NOT EXISTS"));
     }
-    let (name, columns) = (s.name()?, s.enclosed_list(Syntax::identifier)?);
+    let name = s.name()?;
+    let columns = s.enclosed_list(Syntax::identifier)?;
     s.require("as")?;
     let query = s.query()?;
     if !query.has_data {
@@ -140,6 +142,7 @@ pub(crate) fn view(s: &mut Syntax<'_, '_>, or_replace: bool) -> Result<CreateVie
 
 /// Parses what follows `DROP` and the kind of relation.
 pub(crate) fn dropped(s: &mut Syntax<'_, '_>) -> Result<DropViews, Error> {
-    let (if_exists, names) = (s.words("if exists"), s.list(Syntax::name)?);
+    let if_exists = s.words("if exists");
+    let names = s.list(Syntax::name)?;
     Ok(DropViews { names, materialized: false, if_exists, cascade: s.cascade() })
 }

@@ -24,7 +24,8 @@ impl Views {
     pub fn definitions(&self) -> BTreeMap<String, Definition> {
         let mut all = BTreeMap::new();
         for (key, view) in &self.all {
-            let (sources, mut found) = (self.sources(key), Definition::default());
+            let sources = self.sources(key);
+            let mut found = Definition::default();
             let read = sources.iter().filter_map(|name| self.all.get(name.strip_prefix("gold.")?));
             for own in read.chain([view]) {
                 match own.as_ref() {
@@ -59,8 +60,8 @@ pub(crate) fn name_changes(
     for (key, view) in &old.all {
         let is_dropped = !is_in(new, key, view) && !change.only_replaces;
         if is_dropped || change.renamed.contains_key(key) {
-            let ((schema, name), exposure) =
-                (view.address(key), exposure(scope, key, view, &Inputs::new())?);
+            let (schema, name) = view.address(key);
+            let exposure = exposure(scope, key, view, &Inputs::new())?;
             all.push(NameChange {
                 schema: schema.to_owned(),
                 from_schema: None,
@@ -76,8 +77,8 @@ pub(crate) fn name_changes(
         // A replacement within one transaction continues the relation, unless that lives on.
         let is_vacant = !is_in(&old, key, view) || change.renamed.values().any(|from| from == key);
         if from.is_some() || is_vacant {
-            let ((schema, name), exposure) =
-                (view.address(key), exposure(scope, key, view, tables)?);
+            let (schema, name) = view.address(key);
+            let exposure = exposure(scope, key, view, tables)?;
             all.push(NameChange {
                 schema: schema.to_owned(),
                 from_schema: former

@@ -165,8 +165,14 @@ impl Code {
 fn hadamard(numbers: &mut [f32]) {
     // The first two stages are too narrow for SIMD.
     for [a, b, c, d] in numbers.as_chunks_mut().0 {
-        let (ab, a_b, cd, c_d) = (*a + *b, *a - *b, *c + *d, *c - *d);
-        (*a, *b, *c, *d) = (ab + cd, a_b + c_d, ab - cd, a_b - c_d);
+        let ab = *a + *b;
+        let a_b = *a - *b;
+        let cd = *c + *d;
+        let c_d = *c - *d;
+        *a = ab + cd;
+        *b = a_b + c_d;
+        *c = ab - cd;
+        *d = a_b - c_d;
     }
     let mut half = 4;
     while half < numbers.len() {
@@ -258,7 +264,8 @@ impl Quantized {
         width: usize,
         known: Option<Arc<Cells>>,
     ) -> Result<Self> {
-        let (count, bits) = (numbers.len() / width, width.next_power_of_two().max(64 * FIRST));
+        let count = numbers.len() / width;
+        let bits = width.next_power_of_two().max(64 * FIRST);
         let mut centre = vec![0.0; width];
         for vector in numbers.chunks_exact(width) {
             centre.iter_mut().zip(vector).for_each(|(mean, x)| *mean += x / count as f32);
@@ -312,12 +319,14 @@ impl Quantized {
 
     /// Calibrates the reach by searching for a sample of the segment's own vectors.
     fn measure_reach(&self, cells: &Cells, numbers: &[f32], homes: &[usize]) -> Reach {
-        let (width, live) = (self.width(), vec![true; homes.len()]);
-        let (mut parts, mut bounds) = (Vec::new(), Vec::new());
+        let width = self.width();
+        let live = vec![true; homes.len()];
+        let mut parts = Vec::new();
+        let mut bounds = Vec::new();
         for trial in 0..TRIALS as u64 {
             let place = (xxh3_64(&trial.to_le_bytes()) % homes.len() as u64) as usize;
-            let (query, mut best) =
-                (&numbers[place * width..][..width], Candidates::new(NEIGHBOURS));
+            let query = &numbers[place * width..][..width];
+            let mut best = Candidates::new(NEIGHBOURS);
             scan(&[(self, &live)], query, &mut best);
             let borders = cells.borders(query);
             let bound = best.bound.max(f32::EPSILON).sqrt();
@@ -369,13 +378,14 @@ impl Quantized {
         segment: u32,
         best: &mut Candidates,
     ) {
-        let (square, twice) = (code.length * code.length, 2.0 * code.length);
+        let square = code.length * code.length;
+        let twice = 2.0 * code.length;
         let (first, others) = code.signs();
         let mut left = [(0, 0); BLOCK];
         let blocks = self.first[cell.codes.clone()].chunks(BLOCK);
         for (signs, begin) in blocks.zip(cell.codes.clone().step_by(BLOCK)) {
-            let (limit, mut count) =
-                (max_hamming_distance(code.length, cell.lengths, best.bound), 0);
+            let limit = max_hamming_distance(code.length, cell.lengths, best.bound);
+            let mut count = 0;
             // These two loops are branch-free to avoid mispredictions.
             for (signs, at) in signs.iter().zip(begin as u32..) {
                 let differ = hamming_distance(signs, &first);
@@ -399,7 +409,8 @@ impl Quantized {
     }
 
     fn dot(&self, code: &Code, at: usize) -> f32 {
-        let (width, scale) = (self.width(), self.scales[at]);
+        let width = self.width();
+        let scale = self.scales[at];
         let shifted = i64::from(dot_u8(&code.bytes, &self.bytes[at * width..][..width]));
         let shift = ZERO * (i64::from(code.scale.sum + scale.sum) - ZERO * width as i64);
         (shifted - shift) as f32 * code.scale.step * scale.step
@@ -407,7 +418,8 @@ impl Quantized {
 
     /// Appends the exact vectors at these positions. This call blocks.
     pub fn read(&self, places: impl IntoIterator<Item = u32>, out: &mut Vec<f32>) -> Result<()> {
-        let (mut file, size) = (self.exact.open()?, size_of_val(self.centre.as_slice()));
+        let mut file = self.exact.open()?;
+        let size = size_of_val(self.centre.as_slice());
         for at in places {
             let bytes = file.read(at as usize * size, size)?;
             out.extend(bytes.as_chunks().0.iter().copied().map(f32::from_ne_bytes));
@@ -422,7 +434,8 @@ pub fn scan(segments: &[(&Quantized, &[bool])], query: &[f32], best: &mut Candid
     for ((segment, live), number) in segments.iter().zip(0..) {
         let mut code = Code::default();
         code.set(query, &segment.centre, &segment.flips);
-        let (cells, member) = (segment.cells(), (segment, code, live, number));
+        let cells = segment.cells();
+        let member = (segment, code, live, number);
         match groups.iter_mut().find(|(of, _)| of.map(Arc::as_ptr) == cells.map(Arc::as_ptr)) {
             Some((_, members)) => members.push(member),
             None => groups.push((cells, vec![member])),

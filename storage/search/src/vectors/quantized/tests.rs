@@ -14,18 +14,20 @@ const WIDTH: usize = 32;
 fn found_and_read(subjects: usize, limit: usize, is_live: fn(usize, usize) -> bool) -> (f32, f32) {
     let mut random = StdRng::seed_from_u64(1);
     let mut some = |count: usize| (0..count).map(|_| random.random_range(-1.0..1.0)).collect();
-    let (centres, spread): (Vec<f32>, Vec<f32>) = (some(subjects * WIDTH), some(4_126 * WIDTH));
+    let centres: Vec<f32> = some(subjects * WIDTH);
+    let spread: Vec<f32> = some(4_126 * WIDTH);
     let sums: Vec<f32> =
         spread.iter().zip(centres.iter().cycle()).map(|(x, c)| c + x / 2.0).collect();
     let all: Vec<f32> = sums.chunks(WIDTH).flat_map(|x| unit(x.to_vec()).unwrap()).collect();
     let (stored, queries) = all.split_at(2 * MIN_PARTITIONED * WIDTH);
-    let (dir, (older, newer)) =
-        (tempfile::tempdir().unwrap(), stored.split_at(MIN_PARTITIONED * WIDTH));
+    let dir = tempfile::tempdir().unwrap();
+    let (older, newer) = stored.split_at(MIN_PARTITIONED * WIDTH);
     let older = Quantized::new(dir.path(), older, WIDTH, None).unwrap();
     let newer = Quantized::new(dir.path(), newer, WIDTH, older.cells().cloned()).unwrap();
     let cells = older.cells().unwrap();
     assert!(Arc::ptr_eq(cells, newer.cells().unwrap()));
-    let (mut found, mut read) = (0, 0);
+    let mut found = 0;
+    let mut read = 0;
     for (query, own) in queries.chunks(WIDTH).zip(2 * MIN_PARTITIONED..) {
         let live: Vec<_> =
             (0..2 * MIN_PARTITIONED).map(|at| is_live(own % subjects, at % subjects)).collect();

@@ -159,7 +159,8 @@ impl PartitionEvaluator for Frames {
     }
 
     fn evaluate(&mut self, values: &[ArrayRef], frame: &Range<usize>) -> DfResult<ScalarValue> {
-        let ((values, keys), row) = (values.split_at(self.arguments), self.row);
+        let (values, keys) = values.split_at(self.arguments);
+        let row = self.row;
         self.row += 1;
         if matches!(self.exclusion, Exclusion::Group | Exclusion::Ties) && row == self.peers.end {
             self.peers = row..end_of_peers(keys, row, values[0].len())?;

@@ -49,7 +49,8 @@ pub(super) fn prepare(expr: Expr, schema: &DFSchema) -> DfResult<Transformed<Exp
 
 /// Widens the value of `lag` or `lead` if its type cannot hold the default.
 fn widen(value: &mut Expr, default: &mut Expr, schema: &DFSchema) -> DfResult<()> {
-    let (own, other) = (value.get_type(schema)?, default.get_type(schema)?);
+    let own = value.get_type(schema)?;
+    let other = default.get_type(schema)?;
     let fits = default.as_literal().is_some_and(|default| {
         default.cast_to(&own).and_then(|v| v.cast_to(&other)).is_ok_and(|v| v == *default)
     });
@@ -106,12 +107,14 @@ fn aggregate_kind(
     result: &DataType,
     excludes: bool,
 ) -> Option<Kind> {
-    let (params, name) = (&mut call.params, function.name());
+    let params = &mut call.params;
+    let name = function.name();
     let frame = &params.window_frame;
     let subtracts = !params.distinct && ["count", "sum"].contains(&name) && !result.is_floating();
     let may_be_empty = frame.units == WindowFrameUnits::Range
         && (matches!(frame.start_bound, Following(_)) || matches!(frame.end_bound, Preceding(_)));
-    let (is_plain, grows) = (!excludes && !may_be_empty, frame.is_ever_expanding());
+    let is_plain = !excludes && !may_be_empty;
+    let grows = frame.is_ever_expanding();
     if is_plain && subtracts && grows {
         return None;
     }
@@ -136,7 +139,8 @@ fn value_kind(
     result: &DataType,
     excludes: bool,
 ) -> DfResult<Option<Kind>> {
-    let (name, args) = (call.fun.name(), &mut call.params.args);
+    let name = call.fun.name();
+    let args = &mut call.params.args;
     let is_variable = |e: &Expr| {
         Ok(matches!(e, Expr::Column(_) | Expr::ScalarSubquery(_)) || e.is_volatile_node())
     };

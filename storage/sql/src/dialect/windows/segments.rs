@@ -45,7 +45,8 @@ impl Segments {
         let is_known =
             |known: &Vec<ArrayRef>| known.iter().zip(columns).all(|(a, b)| Arc::ptr_eq(a, b));
         if !self.levels.first().is_some_and(is_known) {
-            (self.levels, self.last) = (vec![columns.to_vec()], None);
+            self.levels = vec![columns.to_vec()];
+            self.last = None;
         }
         if let Some((_, value)) = self.last.as_ref().filter(|(known, _)| *known == parts) {
             return Ok(value.clone());

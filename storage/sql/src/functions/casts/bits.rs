@@ -56,8 +56,9 @@ pub(crate) fn to_integer(value: &Expr, to: &DataType) -> Option<Expr> {
 
 /// The string is cut, or padded with zeros, on the right. Only a full-width one can be negative.
 fn read(row: Row<'_>) -> DfResult<Option<i64>> {
-    let (text, length, width) =
-        (row.text(0), row.integer(1).unwrap_or(0), row.integer(2).unwrap_or(0));
+    let text = row.text(0);
+    let length = row.integer(1).unwrap_or(0);
+    let width = row.integer(2).unwrap_or(0);
     if !(1..=width.min(64)).contains(&length) {
         return exec_err!("bit({length}) is out of range for an integer of {width} bits");
     }
@@ -65,7 +66,8 @@ fn read(row: Row<'_>) -> DfResult<Option<i64>> {
         Some(digits) => (digits, 4),
         None => (text.strip_prefix(['b', 'B']).unwrap_or(text), 1),
     };
-    let (mut bits, mut free) = (0_u64, u64::BITS);
+    let mut bits = 0_u64;
+    let mut free = u64::BITS;
     for digit in digits.chars() {
         let Some(value) = digit.to_digit(1 << digit_bits) else {
             return exec_err!("invalid input syntax for type bit: {text:?}");

@@ -51,7 +51,8 @@ pub fn parse_bytea(text: &str) -> Option<Vec<u8>> {
         let pairs = digits.split_ascii_whitespace().flat_map(|part| part.as_bytes().chunks(2));
         return pairs.map(|pair| Some(digit(&pair[0])? * 16 + digit(pair.get(1)?)?)).collect();
     }
-    let (mut bytes, mut rest) = (Vec::new(), text);
+    let mut bytes = Vec::new();
+    let mut rest = text;
     while let Some((plain, escaped)) = rest.split_once('\\') {
         let (byte, length) = match escaped.starts_with('\\') {
             true => (b'\\', 1),

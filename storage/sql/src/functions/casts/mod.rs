@@ -191,7 +191,8 @@ fn parse(texts: &ArrayRef, to: &DataType) -> DfResult<ArrayRef> {
 /// Uses Arrow's faster parser for the strings that it reads correctly.
 fn parse_times(texts: &ArrayRef, to: &DataType, ignores_zone: bool) -> DfResult<ArrayRef> {
     let known = cast(&cast(texts, to)?, &Int64)?;
-    let (known, strings) = (known.as_primitive::<Int64Type>(), RowStrings::new(texts));
+    let known = known.as_primitive::<Int64Type>();
+    let strings = RowStrings::new(texts);
     let default_zone = Zone::of(to)?.unwrap_or(Zone::Fixed(0));
     let read = |text: &str| {
         let Written { day, clock, zone } = Written::read(text)?;

@@ -21,7 +21,9 @@ pub(crate) struct Written {
 
 impl Written {
     pub(crate) fn read(text: &str) -> Option<Self> {
-        let (mut all, mut numbers, mut month) = (Self::default(), Vec::new(), None);
+        let mut all = Self::default();
+        let mut numbers = Vec::new();
+        let mut month = None;
         let mut words: Vec<&str> = text.rsplit(|c: char| c == ',' || c.is_whitespace()).collect();
         while let Some(word) = words.pop() {
             let is = |known: &str| word.eq_ignore_ascii_case(known);
@@ -80,7 +82,8 @@ fn month_named(name: &str) -> Option<u32> {
 
 fn clock(parts: &[&str]) -> Option<i64> {
     let ([hours, minutes] | [hours, minutes, _]) = parts else { return None };
-    let (hours, minutes) = (hours.parse::<u8>().ok()?, minutes.parse::<u8>().ok()?);
+    let hours = hours.parse::<u8>().ok()?;
+    let minutes = minutes.parse::<u8>().ok()?;
     let seconds = parts.get(2).unwrap_or(&"0").parse::<f64>().ok().filter(|s| *s < 61.0)?;
     let whole = i64::from(hours) * HOUR + i64::from(minutes) * (HOUR / 60);
     Some(whole + (seconds * 1e6).round() as i64).filter(|clock| minutes < 60 && *clock <= DAY_US)

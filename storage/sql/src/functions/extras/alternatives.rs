@@ -9,7 +9,9 @@ const NEVER: &str = "[a&&b]";
 
 /// Returns a copy of the pattern for each such alternative, in which the earlier ones cannot match.
 pub(in crate::functions) fn variants(pattern: &str) -> Vec<String> {
-    let (mut found, mut sets, mut rest) = (Vec::new(), 0, pattern.char_indices());
+    let mut found = Vec::new();
+    let mut sets = 0;
+    let mut rest = pattern.char_indices();
     // For each open group, the start of each alternative.
     let mut groups = vec![vec![0]];
     while let Some((at, next)) = rest.next() {

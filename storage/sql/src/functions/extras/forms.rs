@@ -54,8 +54,10 @@ fn parse_array(value: &mut Expr) -> Option<()> {
 /// Returns the elements of a one-dimensional array literal, or `None` if it is invalid.
 pub fn array_elements(literal: &str) -> Option<Vec<Option<String>>> {
     let mut rest = literal.trim().strip_prefix('{')?.chars();
-    let (mut elem, mut item, mut is_quoted, mut was_quoted) =
-        (Vec::new(), String::new(), false, false);
+    let mut elem = Vec::new();
+    let mut item = String::new();
+    let mut is_quoted = false;
+    let mut was_quoted = false;
     loop {
         match rest.next()? {
             '\\' => item.push(rest.next()?),
@@ -70,7 +72,8 @@ pub fn array_elements(literal: &str) -> Option<Vec<Option<String>>> {
                     word if word.eq_ignore_ascii_case("null") => elem.push(None),
                     word => elem.push(Some(word.to_owned())),
                 }
-                (item, was_quoted) = (String::new(), false);
+                item = String::new();
+                was_quoted = false;
                 if end == '}' {
                     break;
                 }
@@ -112,7 +115,8 @@ fn rewrite_like(expr: &mut Expr) -> Option<Expr> {
         list = patterns_of(query)?;
     }
     parse_array(&mut list);
-    let (not, negated) = (if is_all { "NOT" } else { "" }, *negated != is_all);
+    let not = if is_all { "NOT" } else { "" };
+    let negated = *negated != is_all;
     let template = format!("({not} like_any($1, $2, {ignores_case}, {negated}))");
     from_template(&template, vec![take_expr(value), list])
 }
@@ -169,7 +173,8 @@ fn rewrite_call(function: &mut Function) -> Option<Expr> {
 
 /// Rewrites a call with WITHIN GROUP.
 fn rewrite_ordered_set(function: &mut Function) -> Option<Expr> {
-    let (name, keys) = (name_of(function), function.within_group.clone());
+    let name = name_of(function);
+    let keys = function.within_group.clone();
     let filter = function.filter.clone().map_or(Expr::value(Value::Boolean(true)), Expr::Nested);
     let args: Vec<Expr> = arguments(function)?.into_iter().map(|arg| arg.clone()).collect();
     let template = match (name.as_str(), args.len()) {

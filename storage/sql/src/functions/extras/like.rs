@@ -48,7 +48,8 @@ fn like_any(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
 }
 
 fn like_escape(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
-    let (patterns, escapes) = (RowStrings::new(&columns[0]), RowStrings::new(&columns[1]));
+    let patterns = RowStrings::new(&columns[0]);
+    let escapes = RowStrings::new(&columns[1]);
     let convert = |row| Some(with_backslashes(patterns.at(row)?, escapes.at(row)?));
     Ok(Arc::new((0..rows).map(|row| convert(row).transpose()).collect::<DfResult<StringArray>>()?))
 }
@@ -58,7 +59,8 @@ fn with_backslashes(pattern: &str, escape: &str) -> DfResult<String> {
     if escape.chars().count() > 1 {
         return exec_err!("the ESCAPE string of LIKE must be empty or one character");
     }
-    let (mut out, mut rest) = (String::new(), pattern.chars());
+    let mut out = String::new();
+    let mut rest = pattern.chars();
     while let Some(first) = rest.next() {
         let is_escaped = escape.starts_with(first);
         let Some(next) = (if is_escaped { rest.next() } else { Some(first) }) else {

@@ -102,13 +102,15 @@ fn equal_buckets(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
 }
 
 fn listed_buckets(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
-    let (values, lists) = (&columns[0], columns[1].as_list::<i32>());
+    let values = &columns[0];
+    let lists = columns[1].as_list::<i32>();
     if lists.iter().flatten().any(|bounds| bounds.null_count() > 0) {
         return exec_err!("the bounds of width_bucket must not contain NULL");
     }
     let compare = make_comparator(lists.values(), values, SortOptions::default())?;
     let bucket = |row: usize| {
-        let (value, list) = (row.min(values.len() - 1), row.min(lists.len() - 1));
+        let value = row.min(values.len() - 1);
+        let list = row.min(lists.len() - 1);
         let bounds = lists.value_offsets()[list]..lists.value_offsets()[list + 1];
         let passed = bounds.take_while(|bound| compare(*bound as usize, value).is_le());
         (values.is_valid(value) && lists.is_valid(list)).then(|| passed.count() as i64)

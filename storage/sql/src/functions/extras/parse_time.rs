@@ -44,7 +44,8 @@ enum Item {
 }
 
 fn work(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
-    let (texts, patterns) = (RowStrings::new(&columns[0]), RowStrings::new(&columns[1]));
+    let texts = RowStrings::new(&columns[0]);
+    let patterns = RowStrings::new(&columns[1]);
     let mut known = ("", Vec::new());
     let times = (0..rows).map(|row| {
         let Some((text, pattern)) = texts.at(row).zip(patterns.at(row)) else { return Ok(None) };
@@ -68,7 +69,8 @@ fn skip(rest: &mut &str, prefix: &str) -> bool {
 }
 
 fn items(mut pattern: &str) -> Vec<Item> {
-    let (mut out, mut is_quoted) = (Vec::new(), false);
+    let mut out = Vec::new();
+    let mut is_quoted = false;
     while let Some(next) = pattern.chars().next() {
         if !is_quoted && (skip(&mut pattern, "FM") || skip(&mut pattern, "FX")) {
             continue;
@@ -193,7 +195,8 @@ impl Fields {
             "TZ" | "OF" if among("UTC GMT Z").is_some() => self.offset = Some(('+', 0, 0)),
             "TZH" | "TZ" | "OF" => {
                 let sign = if among("+ -") == Some(1) { '-' } else { '+' };
-                let (hours, mut minutes) = (digits(text, 2).parse().ok()?, 0);
+                let hours = digits(text, 2).parse().ok()?;
+                let mut minutes = 0;
                 if name != "TZH" {
                     skip(text, ":");
                     minutes = digits(text, 2).parse().unwrap_or(0);

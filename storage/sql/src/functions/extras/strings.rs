@@ -106,7 +106,8 @@ impl Pattern {
                 if let Some(longer) =
                     other.filter(|other| *next == first && other.end() > whole.end())
                 {
-                    (found, whole) = (variant.captures_at(text, first)?, longer);
+                    found = variant.captures_at(text, first)?;
+                    whole = longer;
                 }
             }
             start = (whole.end() + usize::from(whole.is_empty())..=text.len())
@@ -133,7 +134,8 @@ fn for_each_row<T: Output>(
 ) -> DfResult<ArrayRef> {
     let mut last: Option<(String, String, Pattern)> = None;
     map_rows(columns, rows, &mut |row| {
-        let (source, flags) = (row.text(1), row.text(flags));
+        let source = row.text(1);
+        let flags = row.text(flags);
         let known = match last.take() {
             Some(known) if known.0 == source && known.1 == flags => known,
             _ => (source.to_owned(), flags.to_owned(), Pattern::new(source, flags)?),
@@ -153,7 +155,8 @@ fn index(row: Row<'_>, at: usize, first: i64) -> DfResult<usize> {
 }
 
 fn match_list(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<Vec<Option<Texts>>>> {
-    let (mut list, mut bytes) = (Vec::new(), 0);
+    let mut list = Vec::new();
+    let mut bytes = 0;
     for (_, found) in
         pattern.all(row.text(0), 0).take(if pattern.is_global { usize::MAX } else { 1 })
     {
@@ -166,7 +169,9 @@ fn match_list(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<Vec<Option<Tex
 }
 
 fn split(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<Texts>> {
-    let (text, mut start, mut parts) = (row.text(0), 0, Texts::new());
+    let text = row.text(0);
+    let mut start = 0;
+    let mut parts = Texts::new();
     for (found, _) in pattern.all(text, 0) {
         // An empty match does not split at either end or directly after another match.
         if found.end > start && found.start < text.len() {
@@ -180,7 +185,8 @@ fn split(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<Texts>> {
 }
 
 fn substring(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<String>> {
-    let (occurrence, group) = (index(row, 3, 1)?, index(row, 5, 0)?);
+    let occurrence = index(row, 3, 1)?;
+    let group = index(row, 5, 0)?;
     Ok(pattern.all(row.text(0), index(row, 2, 1)?).nth(occurrence).and_then(|(_, found)| {
         let group = if found.len() == 1 && group == 1 { 0 } else { group };
         Some(found.get(group)?.as_str().to_owned())
@@ -191,7 +197,9 @@ fn substitute(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<String>> {
     // Occurrence 0 stands for all.
     let occurrence =
         row.integer(5).map_or(Ok(usize::from(!pattern.is_global)), |_| index(row, 5, 0))?;
-    let (text, mut copied, mut out) = (row.text(0), 0, String::new());
+    let text = row.text(0);
+    let mut copied = 0;
+    let mut out = String::new();
     for (number, (whole, found)) in (1..).zip(pattern.all(text, index(row, 4, 1)?)) {
         if number < occurrence {
             continue;

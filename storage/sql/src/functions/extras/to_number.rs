@@ -22,7 +22,8 @@ pub(super) const FUNCTION: Scalar = Scalar {
 };
 
 fn work(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
-    let (texts, patterns) = (RowStrings::new(&columns[0]), RowStrings::new(&columns[1]));
+    let texts = RowStrings::new(&columns[0]);
+    let patterns = RowStrings::new(&columns[1]);
     let read = |(text, pattern): (&str, &str)| {
         parse(text, &pattern.to_ascii_uppercase()).ok_or_else(|| {
             exec_datafusion_err!("cannot read {text:?} as a number with the pattern {pattern:?}")

@@ -63,7 +63,8 @@ impl ScalarUDFImpl for Checked {
 
 /// Examines the documents for which a getter returned null or false.
 fn check_missing(documents: &ArrayRef, values: &ArrayRef) -> DfResult<()> {
-    let (nulls, flags) = (values.logical_nulls(), values.as_boolean_opt());
+    let nulls = values.logical_nulls();
+    let flags = values.as_boolean_opt();
     let is_missing = |row: &usize| {
         nulls.as_ref().is_some_and(|nulls| nulls.is_null(*row))
             || flags.is_some_and(|flags| !flags.value(*row))
@@ -94,7 +95,9 @@ fn is_too_deep(text: &str) -> bool {
     {
         return false;
     }
-    let (mut depth, mut is_quoted, mut bytes) = (0_usize, false, text.bytes());
+    let mut depth = 0_usize;
+    let mut is_quoted = false;
+    let mut bytes = text.bytes();
     while let Some(byte) = bytes.next().filter(|_| depth <= MAX_DEPTH) {
         match (byte, is_quoted) {
             (b'"', _) => is_quoted = !is_quoted,

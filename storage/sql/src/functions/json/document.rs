@@ -150,7 +150,8 @@ fn without_exponent(number: &str) -> Option<String> {
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
     let places = fraction.len() as isize - isize::from(exponent.parse::<i16>().ok()?);
     let digits = format!("{whole}{fraction}{}", "0".repeat(places.min(0).unsigned_abs()));
-    let (digits, places) = (digits.trim_start_matches(['-', '0']), places.max(0).unsigned_abs());
+    let digits = digits.trim_start_matches(['-', '0']);
+    let places = places.max(0).unsigned_abs();
     let mut out = "0".repeat((places + 1).saturating_sub(digits.len())) + digits;
     if places > 0 {
         out.insert(out.len() - places, '.');

@@ -68,7 +68,8 @@ pub(super) const OBJECT: Scalar = by_row!(
     [Utf8, Utf8].map(|t| DataType::new_list(t, true)),
     String,
     |row| {
-        let (mut all, values) = (row.texts(0), row.texts(1));
+        let mut all = row.texts(0);
+        let values = row.texts(1);
         if all.len() == values.len() {
             all = all.into_iter().zip(values).flat_map(<[_; 2]>::from).collect();
         } else if !values.is_empty() {

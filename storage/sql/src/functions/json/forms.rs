@@ -41,14 +41,15 @@ pub(in crate::functions) fn rewrite(expr: &mut Expr) -> Option<Expr> {
             Some(call(name, vec![take_expr(left), take_expr(right)]))
         }
         Expr::CompoundFieldAccess { root, access_chain } => {
-            let (mut value, mut rest) = (Expr::clone(root), access_chain.as_slice());
+            let mut value = Expr::clone(root);
+            let mut rest = access_chain.as_slice();
             if let (
                 Expr::Identifier(table),
                 [AccessExpr::Dot(Expr::Identifier(column)), after @ ..],
             ) = (&**root, rest)
             {
-                (value, rest) =
-                    (Expr::CompoundIdentifier(vec![table.clone(), column.clone()]), after);
+                value = Expr::CompoundIdentifier(vec![table.clone(), column.clone()]);
+                rest = after;
             }
             rest.iter().enumerate().try_fold(value, |value, (at, access)| match access {
                 AccessExpr::Subscript(Subscript::Index { index })

@@ -195,7 +195,8 @@ fn sort_key(text: &str) -> DfResult<String> {
         Ok(())
     }
     // Normalizing also limits the depth. An empty array sorts first.
-    let (text, mut key) = (Node::read(text)?.to_jsonb()?, String::new());
+    let text = Node::read(text)?.to_jsonb()?;
+    let mut key = String::new();
     if text != "[]" {
         append(&mut key, &text)?;
     }

@@ -99,7 +99,8 @@ pub fn convert(values: &ArrayRef, to: &DataType, shortens: bool) -> DfResult<Arr
         let floats = cast(values, &DataType::Float64)?;
         return from_floats(floats.as_primitive(), to, shortens.then_some(digits as usize));
     }
-    let (numbers, rows) = (Numbers::new(values)?, values.len());
+    let numbers = Numbers::new(values)?;
+    let rows = values.len();
     if to.is_floating() {
         let floats: Float64Array = (0..rows).map(|row| Some(numbers.at(row)?.to_float())).collect();
         from_floats(&floats, to, None)

@@ -216,7 +216,8 @@ fn divide(
     rows: usize,
     compute: fn(Number, Number) -> Option<Number>,
 ) -> DfResult<ArrayRef> {
-    let (a, b) = (Numbers::new(&columns[1])?, Numbers::new(&columns[2])?);
+    let a = Numbers::new(&columns[1])?;
+    let b = Numbers::new(&columns[2])?;
     collect(columns[0].data_type(), rows, &|row| match a.at(row).zip(b.at(row)) {
         Some((_, b)) if b.is_zero() => divided_by_zero(),
         both => Ok(both.map(|(a, b)| compute(a, b))),
@@ -224,7 +225,8 @@ fn divide(
 }
 
 fn round(columns: &[ArrayRef], rows: usize, rounding: Rounding) -> DfResult<ArrayRef> {
-    let (values, places) = (Numbers::new(&columns[1])?, RowValues::<Int64Type>::new(&columns[2]));
+    let values = Numbers::new(&columns[1])?;
+    let places = RowValues::<Int64Type>::new(&columns[2]);
     collect(columns[0].data_type(), rows, &|row| {
         let both = values.at(row).zip(places.at(row));
         Ok(both.map(|(value, places)| value.round(places.clamp(-100, 100) as i32, rounding)))
@@ -232,8 +234,8 @@ fn round(columns: &[ArrayRef], rows: usize, rounding: Rounding) -> DfResult<Arra
 }
 
 fn power(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
-    let (bases, exponents) =
-        (Numbers::new(&columns[1])?, RowValues::<Float64Type>::new(&columns[2]));
+    let bases = Numbers::new(&columns[1])?;
+    let exponents = RowValues::<Float64Type>::new(&columns[2]);
     let operands = |row| bases.at(row).zip(exponents.at(row));
     let exact = |(base, exponent): (Number, f64)| {
         base.power(Some(exponent as i16).filter(|whole| f64::from(*whole) == exponent)?)

@@ -34,11 +34,13 @@ fn mul_div(a: i256, b: i256, c: i256) -> Option<i256> {
     let (whole, part) = div_rem(a, c)?;
     // Long division, which takes as many bits of `b` at a time as fit above the remainder.
     let step = c.leading_zeros().checked_sub(3)? as u8 + 1;
-    let (mut quotient, mut rest) = (i256::ZERO, i256::ZERO);
+    let mut quotient = i256::ZERO;
+    let mut rest = i256::ZERO;
     for shift in (0..u8::MAX).step_by(step.into()).rev() {
         let bits = (b >> shift) & ((i256::ONE << step) - i256::ONE);
         let (digit, remainder) = div_rem((rest << step) + part * bits, c)?;
-        (quotient, rest) = ((quotient << step) + digit, remainder);
+        quotient = (quotient << step) + digit;
+        rest = remainder;
     }
     let rounded = quotient + Rounding::Nearest.divide(rest, c)?;
     let magnitude = whole.checked_mul(b)?.checked_add(rounded)?;
@@ -57,7 +59,8 @@ pub(super) enum Rounding {
 impl Rounding {
     fn divide(self, a: i256, b: i256) -> Option<i256> {
         let (quotient, rest) = div_rem(a, b)?;
-        let (rest, is_negative) = (rest.wrapping_abs(), a.is_negative() != b.is_negative());
+        let rest = rest.wrapping_abs();
+        let is_negative = a.is_negative() != b.is_negative();
         let grows = match self {
             _ if rest == i256::ZERO => false,
             Self::Nearest => rest >= b.wrapping_abs().wrapping_sub(rest),
@@ -187,7 +190,8 @@ impl Number {
 
     /// Divides with the scale that PostgreSQL's `select_div_scale` chooses for these values.
     pub(super) fn divide(self, other: Self) -> Option<Self> {
-        let ((above, first), (below, second)) = (self.leading()?, other.leading()?);
+        let (above, first) = self.leading()?;
+        let (below, second) = other.leading()?;
         let mut scale = (QUOTIENT_DIGITS - 4 * (above - below - i32::from(first <= second))).max(0);
         for operand in [self, other] {
             // A larger scale is that of an unconstrained column, whose values have their own.

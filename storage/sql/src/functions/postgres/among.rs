@@ -54,10 +54,12 @@ pub(in crate::functions) fn any_element(
     rows: usize,
     test: impl Fn(&ArrayRef, &ArrayRef) -> Result<BooleanArray, ArrowError>,
 ) -> DfResult<ArrayRef> {
-    let (values, lists) = (&columns[0], columns[1].as_list::<i32>());
+    let values = &columns[0];
+    let lists = columns[1].as_list::<i32>();
     // Broadcast a scalar to every row.
     let at = |column: &dyn arrow_array::Array, row| if column.len() == 1 { 0 } else { row };
-    let (mut of_value, mut of_list) = (Vec::new(), Vec::new());
+    let mut of_value = Vec::new();
+    let mut of_list = Vec::new();
     for row in 0..rows {
         let list = at(lists, row);
         if lists.is_valid(list) {

@@ -142,7 +142,8 @@ fn truncate_cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
 
 /// Converts a SIMILAR TO pattern to a regular expression.
 pub(super) fn similar(pattern: &str, escape: Option<char>) -> String {
-    let (mut out, mut is_set) = ("^(?s:".to_owned(), false);
+    let mut out = "^(?s:".to_owned();
+    let mut is_set = false;
     let mut signs = pattern.chars();
     while let Some(sign) = signs.next() {
         match sign {
@@ -256,7 +257,8 @@ fn dedupe_sort_keys(call: &mut Function) {
 /// Converts a `format` pattern to a `concat` template. Returns `None` for specifiers other than
 /// `%s`, `%I`, `%L` and `%%`.
 fn format_template(pattern: &str, count: usize) -> Option<String> {
-    let (mut parts, mut place) = (vec!["''".to_owned()], 0);
+    let mut parts = vec!["''".to_owned()];
+    let mut place = 0;
     let mut rest = pattern;
     while let Some((before, after)) = rest.split_once('%') {
         parts.push(quote::literal(before));

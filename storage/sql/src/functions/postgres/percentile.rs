@@ -135,6 +135,7 @@ impl Accumulator for PercentileAccumulator {
 pub(super) fn between(values: &mut [f64], fraction: f64) -> Option<f64> {
     values.sort_unstable_by(f64::total_cmp);
     let place = fraction * values.len().checked_sub(1)? as f64;
-    let (low, high) = (values[place.floor() as usize], values[place.ceil() as usize]);
+    let low = values[place.floor() as usize];
+    let high = values[place.ceil() as usize];
     Some(low + (high - low) * place.fract())
 }

@@ -232,7 +232,8 @@ fn write_timestamp(out: &mut impl std::fmt::Write, micros: i64, zone: Option<Tz>
     let local = zone.from_utc_datetime(&time.naive_utc());
     clock(out, &local.naive_local())?;
     let seconds = local.offset().fix().local_minus_utc();
-    let (sign, magnitude) = (if seconds < 0 { '-' } else { '+' }, seconds.abs());
+    let sign = if seconds < 0 { '-' } else { '+' };
+    let magnitude = seconds.abs();
     write!(out, "{sign}{:02}", magnitude / 3_600)?;
     if magnitude % 3_600 != 0 {
         write!(out, ":{:02}", magnitude % 3_600 / 60)?;
@@ -264,14 +265,16 @@ fn write_interval(
     days: i64,
     micros: i64,
 ) -> DfResult<()> {
-    let (mut is_first, mut was_negative) = (true, false);
+    let mut is_first = true;
+    let mut was_negative = false;
     for (count, name) in [(months / 12, "year"), (months % 12, "mon"), (days, "day")] {
         if count != 0 {
             let blank = if is_first { "" } else { " " };
             let sign = if was_negative && count > 0 { "+" } else { "" };
             let plural = if count == 1 { "" } else { "s" };
             write!(out, "{blank}{sign}{count} {name}{plural}")?;
-            (is_first, was_negative) = (false, count < 0);
+            is_first = false;
+            was_negative = count < 0;
         }
     }
     if is_first || micros != 0 {
@@ -283,7 +286,8 @@ fn write_interval(
         } else {
             ""
         };
-        let (seconds, rest) = (micros.abs() / 1_000_000, micros.abs() % 1_000_000);
+        let seconds = micros.abs() / 1_000_000;
+        let rest = micros.abs() % 1_000_000;
         write!(
             out,
             "{blank}{sign}{:02}:{:02}:{:02}",

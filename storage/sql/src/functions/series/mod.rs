@@ -212,8 +212,9 @@ impl Series {
             }
         };
         let steps = RowValues::<IntervalMonthDayNanoType>::new(&columns[2]);
-        let (mut values, mut ends, mut known) =
-            (Vec::new(), vec![0_i32], NullBufferBuilder::new(rows));
+        let mut values = Vec::new();
+        let mut ends = vec![0_i32];
+        let mut known = NullBufferBuilder::new(rows);
         for row in 0..rows {
             let all = at(&columns[0], row).zip(at(&columns[1], row)).zip(steps.at(row));
             if let Some(((begin, end), step)) = all {

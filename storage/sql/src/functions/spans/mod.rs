@@ -310,7 +310,8 @@ fn justify(
 fn split(months: i32, days: i32, clock: i64, extra_nanos: i64) -> Option<IntervalMonthDayNano> {
     let all =
         (i128::from(months) * 30 + i128::from(days)) * i128::from(NANOS_OF_DAY) + i128::from(clock);
-    let (days, clock) = (all / i128::from(NANOS_OF_DAY), all % i128::from(NANOS_OF_DAY));
+    let days = all / i128::from(NANOS_OF_DAY);
+    let clock = all % i128::from(NANOS_OF_DAY);
     let clock = i64::try_from(clock).ok()?.checked_add(extra_nanos)?;
     Some(IntervalMonthDayNano::new(
         i32::try_from(days / 30).ok()?,
@@ -322,6 +323,7 @@ fn split(months: i32, days: i32, clock: i64, extra_nanos: i64) -> Option<Interva
 /// Carries 24-hour periods into days.
 fn split_day(months: i32, days: i32, clock: i64) -> Option<IntervalMonthDayNano> {
     let all = i128::from(days) * i128::from(NANOS_OF_DAY) + i128::from(clock);
-    let (days, clock) = (all / i128::from(NANOS_OF_DAY), all % i128::from(NANOS_OF_DAY));
+    let days = all / i128::from(NANOS_OF_DAY);
+    let clock = all % i128::from(NANOS_OF_DAY);
     Some(IntervalMonthDayNano::new(months, i32::try_from(days).ok()?, i64::try_from(clock).ok()?))
 }

@@ -82,8 +82,10 @@ impl PartitionEvaluator for Term {
         };
         let row = range.start;
         let date = |days: &Date32Array| days.value_as_date(row).filter(|_| days.is_valid(row));
-        let (start, end) = (date(as_date32_array(starts)?), date(as_date32_array(ends)?));
-        let (amounts, carries) = (as_int64_array(amounts)?, as_boolean_array(carries)?);
+        let start = date(as_date32_array(starts)?);
+        let end = date(as_date32_array(ends)?);
+        let amounts = as_int64_array(amounts)?;
+        let carries = as_boolean_array(carries)?;
         let amount = amounts.is_valid(row).then(|| amounts.value(row));
         let carries = carries.is_valid(row) && carries.value(row);
         let monthly = start.and_then(|start| self.next(amount, start, end, carries));

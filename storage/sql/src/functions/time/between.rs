@@ -98,12 +98,10 @@ fn count_units(
         return plan_err!("expected a unit and two timestamps");
     };
     let part = units(parts)?;
-    let (from, to): (ArrayRef, ArrayRef) =
-        (Arc::new(to_local_times(from)?), Arc::new(to_local_times(to)?));
-    let (from, to) = (
-        RowValues::<TimestampMicrosecondType>::new(&from),
-        RowValues::<TimestampMicrosecondType>::new(&to),
-    );
+    let from: ArrayRef = Arc::new(to_local_times(from)?);
+    let to: ArrayRef = Arc::new(to_local_times(to)?);
+    let from = RowValues::<TimestampMicrosecondType>::new(&from);
+    let to = RowValues::<TimestampMicrosecondType>::new(&to);
     let at = |row: usize| {
         let (Some(part), Some(from), Some(to)) = (part(row), from.at(row), to.at(row)) else {
             return Ok(None);
@@ -149,7 +147,8 @@ fn whole_months(from: i64, to: i64) -> Option<i64> {
     if to < from {
         return whole_months(to, from).map(|months| -months);
     }
-    let (begun, ended) = (date(from)?, date(to)?);
+    let begun = date(from)?;
+    let ended = date(to)?;
     let months = i64::from(ended.year() - begun.year()) * 12 + i64::from(ended.month())
         - i64::from(begun.month());
     let day = if month_end(ended)? == ended { begun.day().min(ended.day()) } else { begun.day() };
@@ -159,7 +158,8 @@ fn whole_months(from: i64, to: i64) -> Option<i64> {
 
 fn months_between(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     let between = |a: i64, b: i64| {
-        let (first, second) = (date(a)?, date(b)?);
+        let first = date(a)?;
+        let second = date(b)?;
         let months = f64::from(first.year() - second.year()) * 12.0 + f64::from(first.month())
             - f64::from(second.month());
         let is_last = |day: NaiveDate| month_end(day) == Some(day);
@@ -184,11 +184,10 @@ fn map_pairs<C: FromIterator<Option<T>>, T>(
     compute: impl Fn(i64, i64) -> Option<T>,
 ) -> DfResult<C> {
     let [a, b] = columns else { return plan_err!("this function requires two timestamps") };
-    let (a, b): (ArrayRef, ArrayRef) = (Arc::new(to_local_times(a)?), Arc::new(to_local_times(b)?));
-    let (a, b) = (
-        RowValues::<TimestampMicrosecondType>::new(&a),
-        RowValues::<TimestampMicrosecondType>::new(&b),
-    );
+    let a: ArrayRef = Arc::new(to_local_times(a)?);
+    let b: ArrayRef = Arc::new(to_local_times(b)?);
+    let a = RowValues::<TimestampMicrosecondType>::new(&a);
+    let b = RowValues::<TimestampMicrosecondType>::new(&b);
     let at = |row: usize| match (a.at(row), b.at(row)) {
         (Some(a), Some(b)) => compute(a, b).map(Some).ok_or_else(timestamp_out_of_range),
         _ => Ok(None),
@@ -203,7 +202,8 @@ fn age(a: i64, b: i64) -> Option<IntervalMonthDayNano> {
         let age = age(b, a)?;
         return Some(IntervalMonthDayNano::new(-age.months, -age.days, -age.nanoseconds));
     }
-    let (later, earlier) = (date(a)?, date(b)?);
+    let later = date(a)?;
+    let earlier = date(b)?;
     let mut months =
         (later.year() - earlier.year()) * 12 + later.month() as i32 - earlier.month() as i32;
     let mut days = later.day() as i32 - earlier.day() as i32;

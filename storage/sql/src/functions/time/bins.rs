@@ -111,8 +111,8 @@ fn bin_timestamps(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
         let local = |at: i64| {
             zone.map_or(Some(at), |zone| zone.utc_to_local(at)).ok_or_else(timestamp_out_of_range)
         };
-        let (time, origin) =
-            (local(time)?, if origins.is_some() { local(origin)? } else { origin });
+        let time = local(time)?;
+        let origin = if origins.is_some() { local(origin)? } else { origin };
         let begin = match (span.months, span.days, span.nanoseconds / 1_000) {
             (0, days, clock) => {
                 let Some(length) = i64::from(days)
@@ -145,7 +145,8 @@ fn bin_timestamps(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
 
 /// Returns the start of the bin for a stride in months.
 fn by_months(months: i32, time: i64, origin: i64) -> Option<i64> {
-    let (first, last) = (date(origin)?, date(time)?);
+    let first = date(origin)?;
+    let last = date(time)?;
     let passed = (last.year() - first.year()) * 12 + last.month() as i32 - first.month() as i32;
     let step =
         |months: i32| Some(days(shift_months(first, months)?) * DAY_US + origin.rem_euclid(DAY_US));

@@ -207,7 +207,8 @@ impl ScalarUDFImpl for DateTrunc {
 
 fn truncate(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     let names = arrow::compute::cast(&columns[0], &DataType::Utf8)?;
-    let (unit, own) = (units(&names)?, columns[1].data_type());
+    let unit = units(&names)?;
+    let own = columns[1].data_type();
     if *own == INTERVAL {
         let spans = RowValues::<IntervalMonthDayNanoType>::new(&columns[1]);
         let cut = |(unit, span): (Unit, IntervalMonthDayNano)| match unit {
@@ -224,7 +225,8 @@ fn truncate(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
         let spans = (0..rows).map(|row| unit(row).zip(spans.at(row)).map(cut).transpose());
         return Ok(Arc::new(spans.collect::<DfResult<IntervalMonthDayNanoArray>>()?));
     }
-    let (zone, times) = (Zone::of(own)?.unwrap_or(Zone::Fixed(0)), micros(&columns[1])?);
+    let zone = Zone::of(own)?.unwrap_or(Zone::Fixed(0));
+    let times = micros(&columns[1])?;
     let cut = |(unit, time)| start_of(unit, time, zone).ok_or_else(timestamp_out_of_range);
     if let Some(unit) = (names.len() == 1).then(|| unit(0)).flatten() {
         return from_micros(&times.try_unary(|time| cut((unit, time)))?, own);

@@ -182,6 +182,7 @@ fn offset(text: &str) -> Option<i64> {
             .ok()
             .filter(|n| text.len() <= 2 && *n >= 0 && !text.starts_with(['+', '-']))
     };
-    let (hours, minutes) = (number(hours)?, number(minutes)?);
+    let hours = number(hours)?;
+    let minutes = number(minutes)?;
     (hours <= 15 && minutes < 60).then_some(sign * (hours * 60 + minutes) * 60)
 }

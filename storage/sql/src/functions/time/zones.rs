@@ -168,13 +168,13 @@ pub(crate) const ADD_IN_ZONE: Scalar = Scalar {
 fn add_in_zone(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     let own = columns[0].data_type();
     let Some(zone) = Zone::of(own)? else { return Ok(arrow_array::new_null_array(own, rows)) };
-    let (times, mut spans): (ArrayRef, _) =
-        (Arc::new(micros(&columns[0])?), cast(&columns[1], &INTERVAL)?);
+    let times: ArrayRef = Arc::new(micros(&columns[0])?);
+    let mut spans = cast(&columns[1], &INTERVAL)?;
     if columns[2].as_boolean().true_count() > 0 {
         spans = arrow::compute::kernels::numeric::neg(&spans)?;
     }
-    let (times, spans) =
-        (RowValues::<Int64Type>::new(&times), RowValues::<IntervalMonthDayNanoType>::new(&spans));
+    let times = RowValues::<Int64Type>::new(&times);
+    let spans = RowValues::<IntervalMonthDayNanoType>::new(&spans);
     let add = |(time, span)| zone.add(time, span).ok_or_else(timestamp_out_of_range);
     let sums = (0..rows).map(|row| times.at(row).zip(spans.at(row)).map(add).transpose());
     from_micros(&sums.collect::<DfResult<_>>()?, own)

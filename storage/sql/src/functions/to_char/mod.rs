@@ -172,7 +172,8 @@ fn by_pattern<P>(
     read: fn(&str) -> Result<P, String>,
     write: impl Fn(&P, usize, &mut StringBuilder, &mut String) -> DfResult<bool>,
 ) -> DfResult<arrow_array::StringArray> {
-    let (mut out, mut buffer) = (StringBuilder::new(), String::new());
+    let mut out = StringBuilder::new();
+    let mut buffer = String::new();
     let mut known: Option<(&str, P)> = None;
     for row in 0..rows {
         let Some(text) = patterns.at(row) else {
@@ -329,7 +330,8 @@ fn scientific(out: &mut StringBuilder, number: f64, decimals: usize) -> DfResult
     let written = format!("{number:.decimals$e}");
     let (digits, exponent) = written.split_once('e').unwrap_or((&written, "0"));
     let exponent: i32 = exponent.parse().unwrap_or(0);
-    let (blank, sign) = (if number < 0.0 { "" } else { " " }, if exponent < 0 { '-' } else { '+' });
+    let blank = if number < 0.0 { "" } else { " " };
+    let sign = if exponent < 0 { '-' } else { '+' };
     write!(out, "{blank}{digits}e{sign}{:02}", exponent.abs())?;
     Ok(true)
 }

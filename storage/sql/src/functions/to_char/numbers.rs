@@ -179,7 +179,8 @@ impl Pattern {
         let whole = if whole.is_empty() && is_bare && self.whole > 0 { "0" } else { whole };
         let is_too_long = whole.len() > self.whole;
         let missing = self.whole.saturating_sub(whole.len());
-        let (mut place, mut is_begun) = (0_usize, false);
+        let mut place = 0_usize;
+        let mut is_begun = false;
         for mark in &self.marks {
             match mark {
                 Mark::Digit => {

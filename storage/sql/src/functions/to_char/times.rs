@@ -53,7 +53,9 @@ impl TimeFields {
     pub(super) fn time(wall: i64, zone: Option<(Zone, i64)>) -> Option<Self> {
         let east = zone.map(|(_, at)| (wall - at) / 1_000_000);
         let date = clock::date(wall)?;
-        let (years, months, days) = (date.year().into(), date.month().into(), date.day().into());
+        let years = date.year().into();
+        let months = date.month().into();
+        let days = date.day().into();
         Some(Self {
             years,
             months,
@@ -217,7 +219,9 @@ impl Pattern {
         if pattern.len() > MAX_PATTERN_BYTES {
             return Err(format!("the pattern is longer than {MAX_PATTERN_BYTES} bytes"));
         }
-        let (mut pieces, mut text, mut rest) = (Vec::new(), String::new(), pattern);
+        let mut pieces = Vec::new();
+        let mut text = String::new();
+        let mut rest = pattern;
         while let Some(next) = rest.chars().next() {
             if let Some((quoted, after)) =
                 rest.strip_prefix('"').and_then(|quoted| quoted.split_once('"'))

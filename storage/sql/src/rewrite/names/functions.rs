@@ -140,7 +140,9 @@ fn read(pattern: &str) -> Option<String> {
     if pattern.contains('%') {
         return None;
     }
-    let (mut out, mut rest, mut found) = (String::new(), pattern, false);
+    let mut out = String::new();
+    let mut rest = pattern;
+    let mut found = false;
     while let Some(next) = rest.chars().next() {
         if let Some((text, after)) =
             rest.strip_prefix('"').and_then(|quoted| quoted.split_once('"'))

@@ -151,7 +151,8 @@ impl Omit<'_> {
                 self.relations(table_with_joins, out)
             }
             TableFactor::NestedJoin { table_with_joins, alias: Some(alias), .. } => {
-                let (mut inner, mut counts) = (Vec::new(), HashMap::<String, usize>::new());
+                let mut inner = Vec::new();
+                let mut counts = HashMap::<String, usize>::new();
                 self.relations(table_with_joins, &mut inner);
                 // DataFusion numbers the repeated names under one alias.
                 let unique = |name: String| match *counts

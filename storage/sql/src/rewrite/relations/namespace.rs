@@ -248,7 +248,8 @@ impl Namespace {
             self.extend(right);
             return Ok(());
         };
-        let (mut keys, mut conditions) = (Vec::new(), Vec::new());
+        let mut keys = Vec::new();
+        let mut conditions = Vec::new();
         for name in names {
             let widths = (self.width(None, &name), right.width(None, &name));
             let width = widths.0.zip(widths.1).map(|(a, b)| a.max(b));
@@ -256,7 +257,8 @@ impl Namespace {
                 Some(wider) if own != width => wider.cast(value),
                 _ => value,
             };
-            let (a, b) = (self.take(&name, "left")?, right.take(&name, "right")?);
+            let a = self.take(&name, "left")?;
+            let b = right.take(&name, "right")?;
             conditions.push(binary(a.clone(), BinaryOperator::Eq, b.clone()));
             let value = Box::new(match side {
                 Side::Left => widen(a, widths.0),
@@ -274,7 +276,8 @@ impl Namespace {
 
     /// Returns the keys of a natural join, or `None` if only the planner can find them.
     fn common_names(&self, right: &Self) -> Option<Vec<String>> {
-        let (mut left, right) = (self.columns(None), right.columns(None));
+        let mut left = self.columns(None);
+        let right = right.columns(None);
         left.names.retain(|name| !name.is_empty() && !is_extra(name) && right.has(name));
         (!left.is_partial && !right.is_partial).then_some(left.names)
     }

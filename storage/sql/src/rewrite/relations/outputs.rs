@@ -45,7 +45,8 @@ pub(super) fn output_columns(items: &[SelectItem], scope: &Namespace) -> Columns
             }
             _ => return Columns::unknown(),
         };
-        let (columns, excluded) = (scope.columns(table.as_deref()), excluded(options));
+        let columns = scope.columns(table.as_deref());
+        let excluded = excluded(options);
         all.names.extend(columns.names.into_iter().filter(|name| !excluded.contains(name)));
         if options.opt_replace.is_none() {
             all.widths.extend(columns.widths.into_iter().filter(|own| !excluded.contains(&own.0)));

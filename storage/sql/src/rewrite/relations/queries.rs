@@ -83,7 +83,8 @@ fn move_column_list(cte: &mut Cte, is_recursive: bool) -> DfResult<()> {
     if cte.alias.columns.is_empty() {
         return Ok(());
     }
-    let (mut inner, alias) = (cte.query.clone(), cte.alias.clone());
+    let mut inner = cte.query.clone();
+    let alias = cte.alias.clone();
     cte.alias.columns.clear();
     let is_bare = inner.order_by.is_none() && inner.limit_clause.is_none() && inner.with.is_none();
     match cte.query.body.as_mut() {

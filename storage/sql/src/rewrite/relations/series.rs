@@ -81,7 +81,8 @@ fn is_generated(query: &Query) -> bool {
 /// Returns whether the arguments contain a column, and whether they contain a subquery or
 /// parameter.
 pub(crate) fn classify_args(args: &[FunctionArg]) -> (bool, bool) {
-    let (mut has_column, mut is_computed) = (false, false);
+    let mut has_column = false;
+    let mut is_computed = false;
     for arg in args {
         let _: ControlFlow<()> = visit_expressions(arg, |part| {
             has_column |= matches!(part, Expr::Identifier(_) | Expr::CompoundIdentifier(_));

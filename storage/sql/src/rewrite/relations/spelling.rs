@@ -53,7 +53,8 @@ pub(super) fn fold_wildcard_names(item: &mut SelectItem, scope: &Namespace) {
 pub(super) fn skip_nearer_column(expr: &mut Expr, scopes: &[Namespace]) {
     let Expr::CompoundIdentifier(parts) = expr else { return };
     let [table, column] = parts.as_slice() else { return };
-    let (table, column) = (folded(table), folded(column));
+    let table = folded(table);
+    let column = folded(column);
     let Some(at) = scopes.iter().rposition(|scope| scope.has_table_column(&table, &column)) else {
         return;
     };

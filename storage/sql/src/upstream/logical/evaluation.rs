@@ -162,7 +162,8 @@ fn any_of(mut tests: Vec<Expr>) -> Expr {
 }
 
 fn aggregate(mut call: AggregateFunction) -> DfResult<Transformed<Expr>> {
-    let (name, params) = (call.func.name(), &mut call.params);
+    let name = call.func.name();
+    let params = &mut call.params;
     let may_change = params.filter.is_some() || !params.order_by.is_empty();
     // #24997, #25402: sort keys are taken for arguments by aggregates that ignore the order.
     let families = ["bit_", "bool_", "corr", "covar", "regr_", "stddev", "var"];

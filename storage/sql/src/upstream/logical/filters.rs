@@ -26,7 +26,8 @@ pub(super) fn guard(
         predicates.push(filter.predicate);
         node = Arc::unwrap_or_clone(filter.input);
     }
-    let (mut held, mut free) = (Vec::new(), Vec::new());
+    let mut held = Vec::new();
+    let mut free = Vec::new();
     for condition in predicates.into_iter().rev().flat_map(split_conjunction_owned).map(canonical) {
         let group = if must_stay_above(&condition, &node) { &mut held } else { &mut free };
         if !group.contains(&condition) || condition.is_volatile() {

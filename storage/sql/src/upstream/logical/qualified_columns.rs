@@ -34,7 +34,8 @@ impl AnalyzerRule for QualifiedColumns {
 
 fn qualify(plan: LogicalPlan) -> Rewritten {
     let LogicalPlan::Projection(mut projection) = plan else { return Ok(Transformed::no(plan)) };
-    let (input, mut is_changed) = (projection.input.schema(), false);
+    let input = projection.input.schema();
+    let mut is_changed = false;
     for expr in &mut projection.expr {
         if !expr.exists(|part| Ok(qualified(part, input).is_some()))? {
             continue;
@@ -43,7 +44,8 @@ fn qualify(plan: LogicalPlan) -> Rewritten {
         let rewritten = std::mem::take(expr).transform_up(|part| {
             Ok(qualified(&part, input).map_or(Transformed::no(part), Transformed::yes))
         })?;
-        (*expr, is_changed) = (name.restore(rewritten.data), true);
+        *expr = name.restore(rewritten.data);
+        is_changed = true;
     }
     Ok(Transformed::new_transformed(LogicalPlan::Projection(projection), is_changed))
 }

@@ -22,7 +22,8 @@ pub(super) fn guard(
     node: LogicalPlan,
     config: &dyn OptimizerConfig,
 ) -> DfResult<Transformed<LogicalPlan>> {
-    let (mut lists, mut has_identity) = (0, false);
+    let mut lists = 0;
+    let mut has_identity = false;
     node.apply_expressions(|expr| {
         expr.apply(|expr| {
             lists += usize::from(is_list(expr));

@@ -86,6 +86,7 @@ fn is_mistaken_for_output(node: &Plan, side: usize, child: &Plan) -> bool {
         Some(JoinType::RightSemi | JoinType::RightAnti) => 0,
         _ => return false,
     };
-    let (input, output) = (child.schema(), node.schema());
+    let input = child.schema();
+    let output = node.schema();
     side == other_side && input.fields().iter().any(|f| output.fields().find(f.name()).is_some())
 }

@@ -35,7 +35,8 @@ fn restore_order(node: Plan) -> DfResult<Transformed<Plan>> {
     let Some(order) = node.required_input_ordering().pop().flatten() else {
         return Ok(Transformed::no(node));
     };
-    let (order, input) = (order.into_single(), output.input());
+    let order = order.into_single();
+    let input = output.input();
     if input.properties().eq_properties.ordering_satisfy_requirement(order.clone())? {
         return Ok(Transformed::no(node));
     }

@@ -74,7 +74,8 @@ async fn reusable_chunks(
     let present: Vec<usize> = places.iter().flatten().copied().collect();
     let mut chunks = reader.chunks(group, &present).await?.into_iter();
     let reused = ours.iter().zip(places).map(|(field, place)| {
-        let (at, chunk) = (place?, chunks.next()?);
+        let at = place?;
+        let chunk = chunks.next()?;
         if theirs[at].is_nullable() == field.is_nullable() {
             return Some(chunk);
         }

@@ -155,7 +155,8 @@ impl MergeBatch {
     /// part. The earlier row must be written first.
     pub(crate) fn parts(self) -> Result<Vec<Self>> {
         let Some(missing) = &self.missing else { return Ok(vec![self]) };
-        let (mut cuts, mut seen) = (vec![0], HashSet::new());
+        let mut cuts = vec![0];
+        let mut seen = HashSet::new();
         for row in 0..missing.len() {
             let key = key(&self.keys, row)?;
             if missing.is_valid(row) && seen.contains(&key) {

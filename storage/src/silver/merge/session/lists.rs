@@ -114,7 +114,10 @@ impl MergeSession {
         let late = self.late_records(commit)?;
         let shards = column(&heads.rows, "_address_shard")?.as_primitive::<Int64Type>();
         let offsets = column(&heads.rows, "_address_offset")?.as_primitive::<Int64Type>();
-        let (mut changes, mut stale, mut accepted, mut head) = (Vec::new(), 0, 0, 0);
+        let mut changes = Vec::new();
+        let mut stale = 0;
+        let mut accepted = 0;
+        let mut head = 0;
         for row in rows {
             if !is_head(&row) {
                 match self.last_head {
@@ -125,8 +128,8 @@ impl MergeSession {
                 }
                 continue;
             }
-            let (list, version) =
-                (ListHead::from(heads.content_hash[head]), heads.versions.value(head));
+            let list = ListHead::from(heads.content_hash[head]);
+            let version = heads.versions.value(head);
             let address = RecordAddress {
                 shard: ShardId(shards.value(head) as u64),
                 offset: offsets.value(head) as u64,
@@ -166,7 +169,8 @@ impl MergeSession {
     /// Counts the elements of each parent that has no head. Such rows exist if they were carried
     /// over from a table whose index is lost and whose records have expired.
     async fn count_orphans(&mut self, heads: &MergeBatch, slots: &[usize]) -> Result<Vec<u32>> {
-        let (scopes, parents) = (texts(heads, "_key_scope")?, texts(heads, "_source_key")?);
+        let scopes = texts(heads, "_key_scope")?;
+        let parents = texts(heads, "_source_key")?;
         let mut lengths = vec![0; slots.len()];
         let mut open = Vec::from_iter(0..slots.len());
         open.retain(|head| self.slots.states[slots[*head]].entry.is_none());
@@ -190,7 +194,8 @@ impl MergeSession {
         scopes: impl Iterator<Item = &'a str>,
         names: &StringArray,
     ) -> Result<FixedSizeBinaryArray> {
-        let (c, mut scratch) = (&self.context, Vec::new());
+        let c = &self.context;
+        let mut scratch = Vec::new();
         let ids = scopes.zip(names).flat_map(|(scope, name)| {
             record_id(c.tenant, &c.entity, scope, name.unwrap_or_default(), &mut scratch)
         });

@@ -171,12 +171,14 @@ impl HubSpot {
             let path = format!("{}/{object}", self.config.crm("pipelines"));
             match self.optional::<Results<Pipeline>>(&path).await? {
                 Ok(found) => {
-                    let (mut pipelines, mut stages) = (NamesById::new(), NamesById::new());
+                    let mut pipelines = NamesById::new();
+                    let mut stages = NamesById::new();
                     for pipeline in found.results {
                         stages.extend(pipeline.stages.into_iter().map(|own| (own.id, own.label)));
                         pipelines.insert(pipeline.id, pipeline.label);
                     }
-                    (labels.pipelines, labels.stages) = (Some(pipelines), Some(stages));
+                    labels.pipelines = Some(pipelines);
+                    labels.stages = Some(stages);
                 }
                 Err(why) => labels.refusals.push(format!(
                     "the stages and pipelines of {object} have no names ({why}); allow the token \
@@ -208,7 +210,8 @@ impl HubSpot {
 
     /// Lists current and deactivated owners, because records keep both.
     async fn owners(&self) -> Result<Optional<NamesById>, RequestError> {
-        let (api, mut names) = (self.config.crm("owners"), NamesById::new());
+        let api = self.config.crm("owners");
+        let mut names = NamesById::new();
         for is_archived in [false, true] {
             let mut after = String::new();
             for number in 1.. {

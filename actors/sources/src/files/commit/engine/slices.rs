@@ -128,7 +128,8 @@ pub(super) fn part(file: &FileInfo) -> Part {
 /// Returns whether a file is a web page, or text in the place of JSON. Its records would only be
 /// rejected, and the rest of its export would replace the slice.
 fn is_message(name: &str, head: &[u8]) -> bool {
-    let (head, name) = (head.trim_ascii_start().to_ascii_lowercase(), name.to_ascii_lowercase());
+    let head = head.trim_ascii_start().to_ascii_lowercase();
+    let name = name.to_ascii_lowercase();
     let is_json = [".json", ".jsonl", ".ndjson"].iter().any(|end| name.ends_with(end));
     [&b"<html"[..], b"<!doctype html"].iter().any(|start| head.starts_with(start))
         || is_json

@@ -143,7 +143,8 @@ impl SegmentStore {
         };
         let head = &mut marks.head;
         let after = head.segments.last().map_or(0, |name| segment_time(name).saturating_add(1));
-        let (time, kind) = (now_micros().max(after), if is_base { LEDGER_BASE } else { "" });
+        let time = now_micros().max(after);
+        let kind = if is_base { LEDGER_BASE } else { "" };
         let name = format!("{time}-{:08x}{kind}", rand::random::<u32>());
         let key = format!("{}/{name}", head.id);
         self.handle.block_on(self.store.put(&key, bytes.map_err(retry)?.into())).map_err(retry)?;

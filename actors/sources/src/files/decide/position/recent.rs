@@ -146,7 +146,8 @@ impl Recent {
         let mut rest = bytes.as_slice();
         for sketch in recent.ages.iter_mut().filter(|_| !bytes.is_empty()) {
             let (own, others) = rest.split_at_checked(sketch.bytes().count())?;
-            (*sketch, rest) = (Sketch::from_bytes(own), others);
+            *sketch = Sketch::from_bytes(own);
+            rest = others;
         }
         rest.is_empty().then_some(recent)
     }

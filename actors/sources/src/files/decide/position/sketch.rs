@@ -29,7 +29,8 @@ impl Key {
     }
 
     fn places(self, cells: usize) -> [usize; PARTS] {
-        let (part, hash) = (cells / PARTS, xxh3_64_with_seed(&self.0.to_le_bytes(), 1));
+        let part = cells / PARTS;
+        let hash = xxh3_64_with_seed(&self.0.to_le_bytes(), 1);
         std::array::from_fn(|i| i * part + (hash >> (16 * i)) as usize % (1 << 16) % part)
     }
 }
@@ -64,7 +65,8 @@ impl Sketch {
     fn change(&mut self, key: Key, by: i8) {
         for at in key.places(self.0.len()) {
             let cell = &mut self.0[at];
-            (cell.count, cell.keys) = (cell.count.wrapping_add(by), cell.keys ^ key.0);
+            cell.count = cell.count.wrapping_add(by);
+            cell.keys = cell.keys ^ key.0;
         }
     }
 
@@ -77,7 +79,8 @@ impl Sketch {
                 .map(|(a, b)| Cell { count: a.count.wrapping_sub(b.count), keys: a.keys ^ b.keys })
                 .collect(),
         );
-        let (mut own, mut others) = (HashSet::new(), 0);
+        let mut own = HashSet::new();
+        let mut others = 0;
         // Peel off cells that hold a single key. Each removal may expose more of them.
         for _ in 0..=left.0.len() {
             let single = left

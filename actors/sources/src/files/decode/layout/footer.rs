@@ -95,7 +95,8 @@ impl Sums {
     /// Returns whether at least `least`, and half, of the row's non-zero numbers equal these sums.
     /// The others may be averages or ratios.
     fn matches(&self, row: &Row, error: f64, least: usize) -> bool {
-        let (mut all, mut equal) = (0, 0);
+        let mut all = 0;
+        let mut equal = 0;
         for (column, own) in amounts(row).filter(|(_, own)| own[0] != 0.0) {
             let sums = self.columns.get(column).copied().unwrap_or_default();
             all += 1;

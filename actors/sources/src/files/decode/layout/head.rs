@@ -158,13 +158,15 @@ fn table_start(rows: &[Row]) -> Option<usize> {
 
 /// Finds the header above `wide`, if that row is a record with a side note or stray delimiters.
 fn narrower_header(rows: &[Row], wide: usize) -> Option<usize> {
-    let (row, below) = (&rows[wide], &rows[wide + 1..]);
+    let row = &rows[wide];
+    let below = &rows[wide + 1..];
     let has_names = row.values().next().is_none() && names_values(&rows[wide..]);
     if has_names || row.follows_gap && below.is_empty() {
         return None;
     }
     (0..wide).find(|at| {
-        let (header, extent) = (&rows[*at], rows[*at].extent());
+        let header = &rows[*at];
+        let extent = rows[*at].extent();
         let fits = |rows: &[Row]| rows.iter().filter(|row| row.extent() <= extent).count();
         (extent > 1 || wide > at + 2 && !row.follows_gap)
             && header.filled().count() == extent
@@ -185,7 +187,8 @@ fn names_values(rows: &[Row]) -> bool {
 
 /// Returns whether the first row has values like those below it.
 fn is_record(rows: &[Row]) -> bool {
-    let (row, below) = (&rows[0], &rows[1..]);
+    let row = &rows[0];
+    let below = &rows[1..];
     let is_alone = row.values().all(|(column, _)| Shape::of_column(below, column) == Shape::Empty);
     let is_alike = |(column, cell): (usize, &str)| {
         is_alone || Shape::of(cell) == Shape::of_column(below, column)
@@ -204,7 +207,8 @@ fn is_axis(rows: &[Row]) -> bool {
         (n.len() > 2 || n.len() == 2 && (n[0] == 0 || are_years(n)))
             && n.windows(2).all(|pair| pair[0].checked_add(1) == Some(pair[1]))
     };
-    let (own, next) = (integers(&rows[0]), rows.get(1).map(integers).unwrap_or_default());
+    let own = integers(&rows[0]);
+    let next = rows.get(1).map(integers).unwrap_or_default();
     let columns: Vec<usize> = rows[0].values().map(|(column, _)| column).collect();
     let are_adjacent = columns.windows(2).all(|pair| pair[0] + 1 == pair[1]);
     are_years(&own) && !are_years(&next) || are_adjacent && counts(&own) && !counts(&next)
@@ -238,7 +242,8 @@ fn has_groups(rows: &[Row]) -> bool {
 
 /// Returns whether a row supplies what the header below it lacks.
 fn completes(upper: &Row, header: &[Row]) -> bool {
-    let (names, mut seen) = (names(header), HashSet::new());
+    let names = names(header);
+    let mut seen = HashSet::new();
     let repeats = names.iter().any(|name| !name.is_empty() && !seen.insert(name));
     let fills = upper.filled().any(|(column, _)| names.get(column).is_none_or(String::is_empty));
     upper.filled().count() > 1 && !header[0].follows_gap && (repeats || fills)
@@ -253,7 +258,8 @@ fn names(header: &[Row]) -> Vec<String> {
         for (column, name) in names.iter_mut().enumerate() {
             let label = row.cell(column);
             if name.is_empty() || name == label {
-                (*name, group) = (label.to_owned(), "");
+                *name = label.to_owned();
+                group = "";
                 continue;
             }
             if !label.is_empty() {

@@ -60,7 +60,8 @@ pub fn numbers(cell: &str) -> Option<[f64; 2]> {
         let kept = cell.chars().filter(|c| c.is_ascii_digit() || *c == '-' || *c == mark);
         kept.map(|c| if c == mark { '.' } else { c }).collect::<String>().parse::<f64>().ok()
     };
-    let (point, comma) = (parse('.'), parse(','));
+    let point = parse('.');
+    let comma = parse(',');
     Some([point.or(comma)? * sign, comma.or(point)? * sign])
 }
 

@@ -126,7 +126,8 @@ impl Seek for Seekable {
         };
         let at = at.ok_or_else(|| io::Error::from(io::ErrorKind::InvalidInput))?;
         if at != self.at {
-            (self.at, self.reader) = (at, self.file.reader(at));
+            self.at = at;
+            self.reader = self.file.reader(at);
         }
         Ok(at)
     }
@@ -167,7 +168,8 @@ fn members(file: &SourceFile) -> Result<Members, FileError> {
     found.is_sheet =
         ["mimetype", "content.xml"].iter().all(|n| archive.index_for_name(n).is_some());
     let mut left = expansion_limit(file.size);
-    let (mut hidden, mut extents) = (Vec::new(), Vec::new());
+    let mut hidden = Vec::new();
+    let mut extents = Vec::new();
     for i in 0..archive.len() {
         let member = archive
             .by_index_raw(i)
@@ -220,7 +222,8 @@ fn members(file: &SourceFile) -> Result<Members, FileError> {
         let at = member
             .data_start()
             .ok_or_else(|| bad(format!("archive member {name} has no data offset")))?;
-        let (packed, checksum) = (member.compressed_size(), member.crc32());
+        let packed = member.compressed_size();
+        let checksum = member.crc32();
         let mut member = Member { name, at, packed, deflated, omission, checksum };
         // Reading the member reports any damage.
         if has_manifest_name(&member.name)
@@ -260,7 +263,8 @@ fn unlisted_members(
 ) -> Result<Vec<String>, FileError> {
     extents.sort_unstable_by_key(|extent| extent.start);
     extents.push(directory..directory);
-    let (mut names, mut end) = (Vec::new(), 0);
+    let mut names = Vec::new();
+    let mut end = 0;
     for extent in extents {
         let length = extent.start.saturating_sub(end).min(GAP_BYTES) as usize;
         if length > HEADER_BYTES {

@@ -93,7 +93,8 @@ impl Content {
             false => file.read_at(0, HEAD).map_err(|e| FileError::of(&e))?,
             true => first_bytes(DeflateDecoder::new(file.reader(0)))?,
         };
-        let (whole, name) = (name, name.to_ascii_lowercase());
+        let whole = name;
+        let name = name.to_ascii_lowercase();
         let (stem, by_name) = extensions::compression(&name);
         let compression = match config.compression {
             // An empty file is uncompressed regardless of its name.
@@ -209,7 +210,8 @@ impl Content {
     }
 
     fn document(&self, config: &FilesConfig, file: &SourceFile) -> Result<RecordBatch, FileError> {
-        let (mut bytes, size_limit) = (Vec::new(), document::MAX_BYTES);
+        let mut bytes = Vec::new();
+        let size_limit = document::MAX_BYTES;
         let mut read = open_decoded(file, self.coding, 0)?.take(size_limit + 1);
         read.read_to_end(&mut bytes).map_err(|e| FileError::of(&e))?;
         if bytes.len() as u64 > size_limit {
@@ -230,7 +232,8 @@ impl Content {
     }
 
     fn reopen(&self, file: &SourceFile) -> Reopen {
-        let (file, coding) = (file.clone(), self.coding);
+        let file = file.clone();
+        let coding = self.coding;
         Box::new(move |at| open_decoded(&file, coding, at))
     }
 
@@ -240,9 +243,11 @@ impl Content {
         file: &SourceFile,
         start: Start,
     ) -> Result<Opened, FileError> {
-        let (coding, limit) = (self.coding, config.max_record_bytes);
+        let coding = self.coding;
+        let limit = config.max_record_bytes;
         let header = header(open_decoded(file, coding, 0)?, config)?;
-        let (at, dialect) = (start.at.max(header.end), header.dialect);
+        let at = start.at.max(header.end);
+        let dialect = header.dialect;
         let table = CsvTable {
             dialect,
             shapes: header.shapes,
@@ -256,8 +261,8 @@ impl Content {
             subtotals.into_iter().filter(|(offset, _)| *offset >= at).unzip();
         let mut notices = if start.at == 0 { header.notices } else { Vec::new() };
         notices.extend(footer::report_subtotals(&rows));
-        let (read, scanner) =
-            (open_decoded(file, coding, at)?, Scanner::new(Framing::Csv(dialect), false));
+        let read = open_decoded(file, coding, at)?;
+        let scanner = Scanner::new(Framing::Csv(dialect), false);
         let mut framer =
             Framer::new(read, scanner, at, limit, start.open).with_table(table, offsets);
         framer.reopen = Some(self.reopen(file));
@@ -291,7 +296,8 @@ impl Content {
             }
             let first = form.start + lists.as_ref().map_or(0, |lists: &Lists| lists.length);
             if at < first {
-                (at, in_array) = (first, framing != Framing::Line);
+                at = first;
+                in_array = framing != Framing::Line;
             }
             if let Some(envelope) = form.envelope {
                 let read = open_decoded(file, self.coding, first)?;

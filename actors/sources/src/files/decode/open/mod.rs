@@ -76,7 +76,8 @@ impl OpenFile {
         let whole = self.file.size;
         let (offset, in_array, open, mut covered) = match &self.body {
             Body::Frames(f) => {
-                let ((at, in_array), open) = (f.at(), open.max(f.already()));
+                let (at, in_array) = f.at();
+                let open = open.max(f.already());
                 (at, in_array, open, if self.coding.is_decoded() { whole } else { at + open })
             }
             Body::Rows(r) => (r.at, false, 0, whole),
@@ -143,7 +144,10 @@ impl OpenFile {
 
     fn take(&mut self, found: InArchive) {
         let InArchive { opened, coding, label, number, members } = found;
-        (self.body, self.kind, self.coding, self.label) = (opened.body, opened.kind, coding, label);
+        self.body = opened.body;
+        self.kind = opened.kind;
+        self.coding = coding;
+        self.label = label;
         self.members = Some((number, members));
     }
 }
@@ -300,7 +304,8 @@ pub fn open(
     };
     if let Some(Members { files: members, notices, .. }) = members {
         reported.extend(named(&current.now.name, notices).filter(|_| !is_resumed));
-        let (number, at) = (start.at >> IN_MEMBER, start.at & ((1 << IN_MEMBER) - 1));
+        let number = start.at >> IN_MEMBER;
+        let at = start.at & ((1 << IN_MEMBER) - 1);
         let from = Start { at, ..start };
         let number = usize::try_from(number).unwrap_or(usize::MAX);
         let name = current.alias.clone();
@@ -318,6 +323,7 @@ pub fn open(
         let (head, tail) = current.file.fingerprints(current.file.size).map_err(fault)?;
         current.suffix = format!("#{:016x}", head ^ tail.rotate_left(32));
     }
-    (current.body, current.kind) = (opened.body, opened.kind);
+    current.body = opened.body;
+    current.kind = opened.kind;
     Ok((current, reported))
 }

@@ -97,7 +97,8 @@ impl<'a> Names<'a> {
     }
 
     fn define(&mut self, schema: &'a Value) -> Result<Extent, FileError> {
-        let (kind, name) = (&schema["type"], schema["name"].as_str().map(short_name));
+        let kind = &schema["type"];
+        let name = schema["name"].as_str().map(short_name);
         // The library takes the kind of an incomplete definition for the name of a type.
         let named = self.measure(kind)?;
         let extent = match kind.as_str() {

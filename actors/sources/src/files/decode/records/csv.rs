@@ -93,7 +93,8 @@ impl ParsedSample {
     pub fn new(sample: &str, whole: bool, dialect: Dialect) -> Self {
         let bytes = sample.as_bytes();
         let mut scanner = Scanner::new(Framing::Csv(dialect), false);
-        let (mut lines, mut at) = (Vec::<Line>::new(), 0);
+        let mut lines = Vec::<Line>::new();
+        let mut at = 0;
         while lines.len() < RECORDS {
             at += scanner.gap(&bytes[at..]);
             if at == bytes.len() {

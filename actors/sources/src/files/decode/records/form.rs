@@ -63,7 +63,8 @@ impl Form {
 
     /// Describes the list at which an envelope has arrived.
     fn list(envelope: Envelope) -> Self {
-        let (start, envelope) = (envelope.length(), Some(Box::new(envelope)));
+        let start = envelope.length();
+        let envelope = Some(Box::new(envelope));
         Self { start, envelope, ..Self::whole(Framing::Elements) }
     }
 }
@@ -82,7 +83,8 @@ fn form(
         return found.ok_or_else(|| FileError::Bad("no_records", wrong()));
     }
     let sample = Sample::new(read)?;
-    let (bytes, whole) = (&sample.bytes[..], sample.whole);
+    let bytes = &sample.bytes[..];
+    let whole = sample.whole;
     let begin = begin(bytes);
     let alone = |framing| Ok(Form::whole(framing));
     if let Some(inner) = bytes[begin..].strip_prefix(b"[") {
@@ -145,7 +147,8 @@ fn blanks(bytes: &[u8]) -> usize {
 
 fn is_mostly_lines(bytes: &[u8]) -> bool {
     let lines = bytes.split(|b| *b == b'\n').map(|l| l.trim_ascii()).filter(|l| !l.is_empty());
-    let (mut all, mut objects) = (0, 0);
+    let mut all = 0;
+    let mut objects = 0;
     for line in lines.take(1_000) {
         all += 1;
         objects += usize::from(line.len() > 2 && line.starts_with(b"{") && line.ends_with(b"}"));
@@ -342,7 +345,8 @@ pub fn table_form(
             _ => {}
         }
         shared.update(|paths| {
-            (paths.read, paths.lists) = (path_of(&found), lists);
+            paths.read = path_of(&found);
+            paths.lists = lists;
             paths.is_overriding = paths.read != detected;
             paths.table = paths.table.take().or(detected.filter(|_| !is_column));
         });

@@ -157,7 +157,8 @@ impl Framer {
     fn read_block(&mut self, buf: &mut Vec<u8>, want: usize) -> (bool, Option<io::Error>) {
         let mut n = buf.len();
         buf.resize(n + want, 0);
-        let (mut end, mut fault) = (false, None);
+        let mut end = false;
+        let mut fault = None;
         while n < buf.len() {
             match self.read.read(&mut buf[n..]) {
                 Ok(0) => {
@@ -192,13 +193,15 @@ impl Framer {
         // The offset of the block's first byte.
         let base = self.at + self.oversize.as_ref().map_or(0, |(_, passed)| *passed);
         // `pos` is the start of the current record and `scanned` is the scanner's offset.
-        let (mut pos, mut scanned) = (0, std::mem::take(&mut self.scanned));
+        let mut pos = 0;
+        let mut scanned = std::mem::take(&mut self.scanned);
         let mut spans = Vec::new();
         if self.oversize.is_some() {
             pos = self.pass_oversize(batch, &buf, label);
             scanned = pos;
         } else if base == 0 && old == 0 && buf.starts_with(BOM) {
-            (pos, scanned) = (BOM.len(), BOM.len());
+            pos = BOM.len();
+            scanned = BOM.len();
         }
         let tail = match self.tail {
             Tail::Decided(footer) => footer,
@@ -227,7 +230,8 @@ impl Framer {
             }
             if let Some((_, dialect)) = escapes.filter(|(line, _)| *line == pos) {
                 self.scanner = Scanner::new(Framing::Csv(dialect), false);
-                (has_switched, scanned) = (true, pos);
+                has_switched = true;
+                scanned = pos;
                 break;
             }
             let place = base + pos as u64;
@@ -259,7 +263,8 @@ impl Framer {
                     spans.push(Span { at: pos, len, place });
                 }
             }
-            (pos, scanned) = (next, next);
+            pos = next;
+            scanned = next;
         }
         if self.oversize.is_none() {
             self.at = base + pos as u64;
@@ -405,7 +410,8 @@ impl Framer {
     fn start_recovery(&mut self) -> bool {
         let is_needed = self.scanner.cut(&self.carry).is_some_and(|n| self.has_record_at(n));
         if is_needed {
-            (self.by_line, self.scanned) = (true, 0);
+            self.by_line = true;
+            self.scanned = 0;
             self.scanner.begin();
         }
         is_needed

@@ -42,7 +42,8 @@ pub fn header(read: Box<dyn Read + Send>, config: &FilesConfig) -> Result<Header
     let mut sample = Sample::new(read)?;
     let mut start = if sample.bytes.starts_with(BOM) { BOM.len() } else { 0 };
     let mut declared = config.csv.delimiter.and_then(|d| u8::try_from(d).ok());
-    let (mut skip, setting) = (config.csv.skip, config.csv_header());
+    let mut skip = config.csv.skip;
+    let setting = config.csv_header();
     loop {
         let end = line_end(&mut sample, start, declared, config.max_record_bytes)?;
         let line = &sample.bytes[start..end];
@@ -103,7 +104,9 @@ pub fn header(read: Box<dyn Read + Send>, config: &FilesConfig) -> Result<Header
     let mut totals = Totals::of_width(names.len());
     let has_subtotals = records.iter().any(|row| footer::needs_totals(row, &shapes))
         && records.iter().any(|row| !totals.add(row));
-    let (names, dialect, line) = (csv::distinct(names), reading.dialect, line_at(end));
+    let names = csv::distinct(names);
+    let dialect = reading.dialect;
+    let line = line_at(end);
     Ok(Header { names, end: end as u64, dialect, line, shapes, has_subtotals, notices })
 }
 

@@ -34,7 +34,8 @@ impl Lists {
     ) -> Result<Option<Self>, FileError> {
         let bytes = Sample::new(read)?.bytes;
         let mut at = if bytes.starts_with(BOM) { BOM.len() } else { 0 };
-        let (mut rows, mut ends) = (Vec::new(), vec![0]);
+        let mut rows = Vec::new();
+        let mut ends = vec![0];
         for number in 1..=LAST_HEADER_LINE as u64 {
             at += scanner.gap(&bytes[at..]);
             let ScanResult::End(n) = scanner.scan(&bytes[at..]) else { break };
@@ -63,12 +64,14 @@ impl Lists {
     pub fn to_objects(&self, block: &[u8], spans: &mut [Span]) -> Vec<u8> {
         let mut out = Vec::with_capacity(block.len() * 2);
         for span in spans {
-            let (record, at) = (&block[span.at..span.at + span.len], out.len());
+            let record = &block[span.at..span.at + span.len];
+            let at = out.len();
             match elements(record).filter(|values| !values.is_empty()) {
                 Some(values) => self.write(&values, &mut out),
                 None => out.extend_from_slice(record),
             }
-            (span.at, span.len) = (at, out.len() - at);
+            span.at = at;
+            span.len = out.len() - at;
         }
         out
     }

@@ -176,7 +176,8 @@ struct Thrift<'a>(&'a [u8]);
 impl<'a> Thrift<'a> {
     /// Checks the whole footer, and returns the encoded list of schema elements.
     fn checked_schema(mut self) -> Result<&'a [u8], FileError> {
-        let (mut id, mut schema) = (0, None);
+        let mut id = 0;
+        let mut schema = None;
         while let Some(wire) = self.field(&mut id)? {
             let rest = self.0;
             if id == SCHEMA && schema.is_none() {
@@ -213,7 +214,8 @@ impl<'a> Thrift<'a> {
 
     /// Reads a schema element, or the struct at `path` in one. Returns its number of children.
     fn element(&mut self, path: &mut Vec<i64>) -> Result<i64, FileError> {
-        let (mut id, mut children) = (0, 0);
+        let mut id = 0;
+        let mut children = 0;
         while let Some(wire) = self.field(&mut id)? {
             path.push(id);
             match Wire::in_schema(path) {

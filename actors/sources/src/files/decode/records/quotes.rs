@@ -12,7 +12,8 @@ const MANY_LINES: usize = 10;
 /// Returns the number of cells of a record whose quotes all enclose cells or are escaped.
 pub fn valid_width(record: &[u8], dialect: Dialect) -> Option<usize> {
     let text = String::from_utf8_lossy(record);
-    let (text, mut found) = (text.trim_end_matches(['\r', '\n']), Vec::new());
+    let text = text.trim_end_matches(['\r', '\n']);
+    let mut found = Vec::new();
     let is_valid = is_well_formed(text, dialect, &mut found)
         && found.iter().all(|cell| cell.quoted || !cell.text.contains('"'));
     is_valid.then_some(found.len())
@@ -28,8 +29,12 @@ pub fn resembles_records(record: &[u8], dialect: Dialect, columns: usize) -> boo
     if columns < 2 || memchr(b'\n', record.trim_ascii_end()).is_none() {
         return false;
     }
-    let (text, mut found) = (String::from_utf8_lossy(record), Vec::new());
-    let (mut lines, mut full, mut alike, mut first) = (0, 0, 0, None);
+    let text = String::from_utf8_lossy(record);
+    let mut found = Vec::new();
+    let mut lines = 0;
+    let mut full = 0;
+    let mut alike = 0;
+    let mut first = None;
     for line in text.lines().filter(|line| !line.is_empty()) {
         let is_full = [dialect, Dialect { quotes: Quotes::Text, ..dialect }]
             .into_iter()
@@ -60,7 +65,8 @@ pub fn other_escaping(bytes: &[u8], dialect: Dialect, awaited: usize) -> Option<
         Quotes::Escaped => Dialect { quotes: Quotes::Doubled, ..dialect },
         Quotes::Text => return None,
     };
-    let (finder, mut end) = (memmem::Finder::new(b"\\\""), 0);
+    let finder = memmem::Finder::new(b"\\\"");
+    let mut end = 0;
     loop {
         let found = end + finder.find(&bytes[end..])?;
         let start = memrchr(b'\n', &bytes[..found]).map_or(0, |at| at + 1);

@@ -71,7 +71,8 @@ impl Rows {
 
     /// Opens an Avro file at row `at`.
     pub fn avro(file: &SourceFile, at: u64, limit: usize) -> Result<Self, FileError> {
-        let (file, kind) = (file.cached(1), "bad_avro");
+        let file = file.cached(1);
+        let kind = "bad_avro";
         let header = arrow_avro::reader::read_header_info(BufReader::new(file.reader(0)));
         let schema = header.and_then(|header| header.writer_schema());
         avro_schema::check(
@@ -121,7 +122,8 @@ impl Rows {
         let passed = usize::try_from(at).unwrap_or(usize::MAX).min(rows.num_rows());
         let rest = rows.slice(passed, rows.num_rows() - passed);
         let reader = (rest.num_rows() > 0).then_some(Ok(rest)).into_iter();
-        let (columns, kind) = (from_arrow(rows.schema_ref()), "bad_document");
+        let columns = from_arrow(rows.schema_ref());
+        let kind = "bad_document";
         Self {
             binary: BinaryColumns::default(),
             reader: Box::new(reader),

@@ -43,14 +43,16 @@ pub fn is_blank(row: &[u8], dialect: Dialect) -> bool {
         return false;
     }
     // A quoted delimiter or quote is a value.
-    let (text, mut found) = (String::from_utf8_lossy(row.trim_ascii_end()), Vec::new());
+    let text = String::from_utf8_lossy(row.trim_ascii_end());
+    let mut found = Vec::new();
     let is_readable = cells(&text, dialect, &mut found).is_ok();
     !is_readable || found.iter().all(|cell| !cell.quoted || cell.text.trim().is_empty())
 }
 
 impl CsvTable {
     fn row(&self, line: &[u8]) -> Option<Row> {
-        let (text, mut found) = (String::from_utf8_lossy(line), Vec::new());
+        let text = String::from_utf8_lossy(line);
+        let mut found = Vec::new();
         cells(text.trim_end_matches(['\r', '\n']), self.dialect, &mut found).ok()?;
         let cells = found.iter().map(|cell| cell.text.trim().to_owned()).collect();
         Some(Row { cells, ..Row::default() })
@@ -93,7 +95,10 @@ impl CsvTable {
         if !tail.iter().any(|b| [b'\n', b' ', self.dialect.delimiter].contains(b)) {
             return Ok((tail.len(), Vec::new()));
         }
-        let (mut rows, mut ends, mut end, mut follows_gap) = (Vec::new(), vec![0], 0, false);
+        let mut rows = Vec::new();
+        let mut ends = vec![0];
+        let mut end = 0;
+        let mut follows_gap = false;
         for line in tail.split_inclusive(|b| *b == b'\n') {
             end += line.len();
             let is_gap = is_blank(line, self.dialect);
@@ -116,11 +121,13 @@ impl CsvTable {
         let (mut at, mut number) = self.start;
         let mut read = BufReader::new((self.reopen)(at)?.take(end.saturating_sub(at)));
         let mut scanner = Scanner::new(Framing::Csv(self.dialect), false);
-        let (mut totals, mut subtotals, mut record) =
-            (Totals::of_width(self.shapes.len()), Vec::new(), Vec::new());
+        let mut totals = Totals::of_width(self.shapes.len());
+        let mut subtotals = Vec::new();
+        let mut record = Vec::new();
         let mut before_footer = 0;
         loop {
-            let (old, mut line) = (record.len(), (&mut read).take(self.limit as u64));
+            let old = record.len();
+            let mut line = (&mut read).take(self.limit as u64);
             let n = line.read_until(b'\n', &mut record).map_err(|e| FileError::of(&e))?;
             if n > 0 && scanner.scan(&record[old..]) == ScanResult::More && old + n < self.limit {
                 continue;

@@ -25,7 +25,8 @@ use crate::packs::infer::{FormatHints, Inference, Kind, Table};
 fn columns(numbers: &[Option<i64>]) -> Vec<ArrayRef> {
     let to = |column: &ArrayRef, kind: DataType| cast(column, &kind).unwrap();
     let pick = || numbers.iter().map(|n| n.map(|n| n.rem_euclid(5) as usize));
-    let (words, reals) = (["", "n/a", "\"é\"\n", "007", " A1"], [f64::NAN, 1.0, 0.1, -2e30, 1e-9]);
+    let words = ["", "n/a", "\"é\"\n", "007", " A1"];
+    let reals = [f64::NAN, 1.0, 0.1, -2e30, 1e-9];
     let whole: ArrayRef = Arc::new(Int64Array::from(numbers.to_vec()));
     let text: ArrayRef = Arc::new(pick().map(|n| n.map(|n| words[n])).collect::<StringArray>());
     let real: ArrayRef = Arc::new(pick().map(|n| n.map(|n| reals[n])).collect::<Float64Array>());
@@ -53,14 +54,16 @@ fn as_records(rows: &RecordBatch) -> RawBatch {
     let mut writer = builder.build::<_, LineDelimited>(Vec::new());
     writer.write(rows).unwrap();
     let text = String::from_utf8(writer.into_inner()).unwrap();
-    let (lines, position) = (BinaryViewArray::from_iter_values(text.lines()), String::new());
+    let lines = BinaryViewArray::from_iter_values(text.lines());
+    let position = String::new();
     let batch = RawBatch::new(PayloadFormat::ParquetJson, lines, SourcePosition(position));
     RawBatch { columns: from_arrow(rows.schema_ref()), ..batch }
 }
 
 /// Returns the table and the values that a key check would see.
 fn infer(rows: &RecordBatch, is_arrow: bool) -> (Table, Vec<(u64, String)>) {
-    let (mut inference, mut seen) = (Inference::default(), Vec::new());
+    let mut inference = Inference::default();
+    let mut seen = Vec::new();
     for part in [rows.slice(0, 1), rows.slice(1, rows.num_rows() - 1)] {
         let each = |record: u64, _: usize, text: &str| seen.push((record, text.to_owned()));
         if is_arrow {
@@ -75,7 +78,8 @@ fn infer(rows: &RecordBatch, is_arrow: bool) -> (Table, Vec<(u64, String)>) {
 fn compare(column: ArrayRef, stored_kind: Kind) {
     let rows = RecordBatch::try_from_iter([("v", column)]).unwrap();
     assert!(is_flat(rows.schema_ref()));
-    let ((ours, our_values), (json, json_values)) = (infer(&rows, true), infer(&rows, false));
+    let (ours, our_values) = infer(&rows, true);
+    let (json, json_values) = infer(&rows, false);
     assert_eq!(our_values, json_values);
     let [a, b] = [&ours, &json].map(|table| {
         let field = &table.fields[0];

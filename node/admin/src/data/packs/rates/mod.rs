@@ -86,7 +86,8 @@ impl RateHandler {
                 .or_else(|_| self.base.caller(&request, &r.tenant, Action::ReadPacks))?,
             caller => caller?,
         };
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
         let packs = users_of_rates(&self.base.engine().packs(tenant)?);
         let pack = match packs.first() {
             _ if !r.pack.is_empty() => r.pack.clone(),
@@ -112,7 +113,8 @@ impl RateHandler {
         let by = self.base.requester(&caller, &r.request_id, &r)?.expecting(expected);
         let loaded = Box::pin(self.packs.edit_pack(by, tenant, &pack, &edit)).await?;
         let sheet = RateSheet::of(&loaded.files)?;
-        let (base, mut rates) = (sheet.base().to_owned(), Vec::new());
+        let base = sheet.base().to_owned();
+        let mut rates = Vec::new();
         for (currency, dated) in sheet.rates.iter().filter(|(code, _)| **code != base) {
             rates.extend(dated.iter().map(|(from, rate)| pb::ExchangeRate {
                 currency: currency.clone(),

@@ -150,7 +150,8 @@ impl Cluster {
             Step::Drains(id) => self.set(id, NodeState::Draining),
             Step::Leads(id) if self.runs.contains(&id) && self.voters.contains(&id) => {
                 self.leader = id;
-                (self.heard, self.seen) = (HeartbeatHistory::default(), NodeChanges::default());
+                self.heard = HeartbeatHistory::default();
+                self.seen = NodeChanges::default();
                 self.received.clear();
             }
             _ => {}

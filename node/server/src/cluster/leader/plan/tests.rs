@@ -110,7 +110,8 @@ fn spot_nodes_vote_only_in_place_of_others() {
 
 #[test]
 fn the_set_shrinks_to_its_target_and_after_departures() {
-    let (five, later) = ([1, 2, 3, 4, 5], Selection { departed_before: 1, ..DEFAULT });
+    let five = [1, 2, 3, 4, 5];
+    let later = Selection { departed_before: 1, ..DEFAULT };
     assert_eq!(select(Selection { target: 3, ..DEFAULT }, "AAAAA", &five), set(&[1, 2, 3]));
     assert_eq!(select(DEFAULT, "AXXAA", &five), None);
     assert_eq!(select(later, "AXXAA", &five), set(&[1, 4, 5]));
@@ -185,7 +186,8 @@ impl TestLeader {
 
 #[test]
 fn node_dies_after_the_timeout_and_recovers_on_a_heartbeat() {
-    let (nodes, mut leader) = (active(&[1, 2, 3]), TestLeader::of(&[1, 2, 3]));
+    let nodes = active(&[1, 2, 3]);
+    let mut leader = TestLeader::of(&[1, 2, 3]);
     leader.send_beats(0, 10_000, &[1, 2, 3]);
     leader.send_beats(10_500, 13_000, &[1, 2]);
     assert_eq!(leader.decide(13_000, &nodes), []);
@@ -200,7 +202,8 @@ fn node_dies_after_the_timeout_and_recovers_on_a_heartbeat() {
 
 #[test]
 fn silence_before_the_election_counts_only_for_the_previous_leader() {
-    let (nodes, mut leader) = (active(&[1, 2, 3, 4]), TestLeader::of(&[1, 2, 3]));
+    let nodes = active(&[1, 2, 3, 4]);
+    let mut leader = TestLeader::of(&[1, 2, 3]);
     let dead = |leader: &TestLeader, last_contact, now| {
         let at = |ms| leader.begun + Duration::from_millis(ms);
         let mut seen = NodeChanges::default();
@@ -219,7 +222,8 @@ fn silence_before_the_election_counts_only_for_the_previous_leader() {
 
 #[test]
 fn node_with_stalled_replication_is_declared_dead() {
-    let (nodes, mut leader) = (active(&[1, 2, 3]), TestLeader::of(&[1, 2, 3]));
+    let nodes = active(&[1, 2, 3]);
+    let mut leader = TestLeader::of(&[1, 2, 3]);
     leader.send_beats(0, 10_000, &[1, 2, 3]);
     let mut deliver = |ms: u64, is_current, catalog_at| {
         leader.hear(ms, &[1, 2]);
@@ -242,7 +246,8 @@ fn node_with_stalled_replication_is_declared_dead() {
 
 #[test]
 fn new_leader_waits_a_full_window() {
-    let (nodes, mut leader) = (active(&[1, 2, 3]), TestLeader::of(&[1, 2, 3]));
+    let nodes = active(&[1, 2, 3]);
+    let mut leader = TestLeader::of(&[1, 2, 3]);
     assert_eq!(leader.decide(9_000, &nodes), []);
     leader.send_beats(10_000, 13_000, &[1, 2]);
     assert_eq!(leader.decide(13_000, &nodes), []);
@@ -256,7 +261,8 @@ fn new_leader_waits_a_full_window() {
 #[test]
 fn stalled_leader_declares_no_node_dead() {
     for voters in [&[1, 2, 3][..], &[1]] {
-        let (nodes, mut leader) = (active(&[1, 2, 3]), TestLeader::of(voters));
+        let nodes = active(&[1, 2, 3]);
+        let mut leader = TestLeader::of(voters);
         leader.send_beats(0, 10_000, &[1, 2, 3]);
         assert_eq!(leader.decide(60_000, &nodes), [], "queued heartbeats are still unread");
         // The queued heartbeats arrive first.
@@ -275,7 +281,8 @@ fn stalled_leader_declares_no_node_dead() {
 
 #[test]
 fn partitioned_leader_declares_no_node_dead() {
-    let (nodes, mut leader) = (active(&[1, 2, 3]), TestLeader::of(&[1, 2, 3]));
+    let nodes = active(&[1, 2, 3]);
+    let mut leader = TestLeader::of(&[1, 2, 3]);
     leader.send_beats(0, 10_000, &[1, 2]);
     leader.send_beats(400, 10_400, &[3]);
     for ms in (10_500..30_000).step_by(100) {

@@ -75,7 +75,8 @@ impl Share {
         if chunk.rank.0 == ScanKind::Mart && kind != ScanKind::Mart {
             self.mart_bytes -= chunk.bytes;
         }
-        (chunk.rank, chunk.used) = ((kind.max(chunk.rank.0), tick), Instant::now());
+        chunk.rank = (kind.max(chunk.rank.0), tick);
+        chunk.used = Instant::now();
         self.order.insert(chunk.rank, id.clone());
         Some(chunk)
     }

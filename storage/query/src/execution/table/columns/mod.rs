@@ -81,7 +81,8 @@ pub(crate) struct ColumnCache {
 
 impl ColumnCache {
     pub fn new(budget: usize, batch_rows: usize, catalog: Catalog) -> Self {
-        let (seen, chunks) = (Cache::new(FILES), Mutex::new(Chunks::new(budget)));
+        let seen = Cache::new(FILES);
+        let chunks = Mutex::new(Chunks::new(budget));
         let indexing = tokio::sync::Mutex::default();
         Self { catalog, budget, batch_rows, scans: AtomicU64::new(1), seen, chunks, indexing }
     }

@@ -86,14 +86,16 @@ impl CachedScan {
         else {
             return Ok(None);
         };
-        let (table, predicate) = (parquet.table_schema(), parquet.filter());
+        let table = parquet.table_schema();
+        let predicate = parquet.filter();
         let exprs = projection.expr_iter().chain(predicate.clone());
         let columns = exprs.flat_map(|expr| collect_columns(&expr));
         let names = columns.fold(0, |all, column| all | name_bit(column.name()));
         if names == 0 || config.limit.is_some() || !table.table_partition_cols().is_empty() {
             return Ok(None);
         }
-        let (metrics, adapters) = (parquet.metrics(), config.expr_adapter_factory.clone());
+        let metrics = parquet.metrics();
+        let adapters = config.expr_adapter_factory.clone();
         let files = config.file_groups.iter().flat_map(|group| group.iter());
         Ok(Some(Arc::new(Self {
             cache: Arc::clone(&user.cache),
@@ -200,8 +202,9 @@ impl CachedScan {
         predicate: &PhysicalExprRef,
         mut access: ParquetAccessPlan,
     ) -> ParquetAccessPlan {
-        let (schema, leaves, footer) =
-            (footer.schema(), footer.parquet_schema(), footer.metadata());
+        let schema = footer.schema();
+        let leaves = footer.parquet_schema();
+        let footer = footer.metadata();
         let metrics = ParquetFileMetrics::new(self.partition, file.path().as_ref(), &self.metrics);
         let build = || build_pruning_predicate(Arc::clone(predicate), schema, &Count::new());
         let Some(pruning) = self.options.pruning.then(build).flatten() else { return access };
@@ -233,7 +236,8 @@ fn without_idle_casts(predicate: &PhysicalExprRef, file: &Schema) -> DfResult<Ph
 
 /// Estimates the memory that the columns at ascending positions need for all rows of a file.
 fn decoded_bytes(footer: &ArrowReaderMetadata, columns: &[usize]) -> f64 {
-    let (leaves, groups) = (footer.parquet_schema(), footer.metadata().row_groups());
+    let leaves = footer.parquet_schema();
+    let groups = footer.metadata().row_groups();
     let mut bytes = 0;
     for leaf in 0..leaves.num_columns() {
         let column = leaves.get_column_root_idx(leaf);

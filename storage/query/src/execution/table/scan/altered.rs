@@ -101,7 +101,8 @@ fn converted(column: Column, stored: &Field, wanted: &Field) -> PhysicalExprRef 
     let run = move |values: &[ColumnarValue]| {
         Ok(ColumnarValue::Array(convert(&ColumnarValue::values_to_arrays(values)?[0], &to)?))
     };
-    let (from, to) = (stored.data_type().clone(), wanted.data_type().clone());
+    let from = stored.data_type().clone();
+    let to = wanted.data_type().clone();
     let function =
         Arc::new(create_udf("convert", vec![from], to, Volatility::Immutable, Arc::new(run)));
     let result = Arc::new(wanted.clone());

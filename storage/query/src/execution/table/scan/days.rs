@@ -36,7 +36,8 @@ pub(super) async fn scan(
     limit: Option<usize>,
 ) -> DfResult<Plan> {
     let wanted = Bounds::of(COLUMN, filters);
-    let (mut own, mut shared) = (Vec::new(), BTreeMap::<u32, Vec<SilverFile>>::new());
+    let mut own = Vec::new();
+    let mut shared = BTreeMap::<u32, Vec<SilverFile>>::new();
     for file in table.data_files() {
         match file.day().zip(file.stored_on()).filter(|(day, stored)| day != stored) {
             None => own.push(file.clone()),
@@ -79,7 +80,8 @@ pub(super) async fn scan(
 }
 
 fn part(table: &SnapshotTable, files: Vec<SilverFile>) -> DfResult<SnapshotTable> {
-    let (record, version) = (table.table().clone(), table.snapshot.version);
+    let record = table.table().clone();
+    let version = table.snapshot.version;
     let snapshot = TableSnapshot { table: record, version, files, manifests: Vec::new() };
     SnapshotTable::new(snapshot, table.table().tenant_id, Arc::clone(&table.deletes))
         .map_err(|e| DataFusionError::External(Box::new(Error::from(e))))

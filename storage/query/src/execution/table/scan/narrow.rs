@@ -53,7 +53,8 @@ impl Files<'_> {
         }
         let schema = query_schema(self.stored);
         let limits = limits(&schema, filters);
-        let (mut places, mut files) = (Vec::new(), Vec::new());
+        let mut places = Vec::new();
+        let mut files = Vec::new();
         for (at, file) in self.all.iter().enumerate() {
             let can_match = limits.iter().all(|Limit { name, of, bounds }| {
                 let own = file.summary(name).and_then(|summary| summary.bounds_as(of));
@@ -132,7 +133,8 @@ async fn row_groups(
     if limits.is_empty() {
         return Ok(None);
     }
-    let (mut rows, mut first) = (RoaringTreemap::new(), 0);
+    let mut rows = RoaringTreemap::new();
+    let mut first = 0;
     for group in footer(state, file).await?.row_groups() {
         let end = first + group.num_rows().max(0) as u64;
         if limits.iter().all(|own| own.bounds.meets_group(group, own.name)) {

@@ -29,7 +29,8 @@ pub(crate) fn unknown_groups(rules: &AccessRules, condition: &str) -> Vec<Unknow
 }
 
 pub(crate) fn unknown_roles(condition: &str, is_known: &dyn Fn(&str) -> bool) -> Vec<UnknownGroup> {
-    let (sql, mut unknown) = (format!("{PREFIX}{condition})"), Vec::new());
+    let sql = format!("{PREFIX}{condition})");
+    let mut unknown = Vec::new();
     let has_call = condition.to_ascii_lowercase().contains(HAS_ROLE);
     let is_parsed = has_call && limits::check_text(&sql).is_ok();
     let Some(Ok(statement)) = is_parsed.then(|| parse(&sql)) else { return unknown };

@@ -88,7 +88,8 @@ pub(crate) fn sql_name((schema, name): &Address) -> String {
 /// Returns a session that resolves names as the evaluation of a policy does.
 pub(crate) fn for_policies(scope: &Scope) -> Result<Planner, Error> {
     let mut scope = scope.clone();
-    (scope.search, scope.session_settings) = (search(None), Arc::default());
+    scope.search = search(None);
+    scope.session_settings = Arc::default();
     Planner::of(&scope)?.with_empty_marts()
 }
 
@@ -112,7 +113,8 @@ async fn bind_names(
     table: &str,
     own: &Schema,
 ) -> Result<BoundNames, Error> {
-    let (mut bound, mut schemas) = (BoundNames::default(), BTreeMap::new());
+    let mut bound = BoundNames::default();
+    let mut schemas = BTreeMap::new();
     for (key, written) in &names.relations {
         schemas.insert(key.clone(), relation_columns(planner, written).await?);
         let (schema, name) = key.split_once('.').unwrap_or_default();
@@ -122,7 +124,8 @@ async fn bind_names(
     }
     let mut lists_columns = names.lists_columns;
     for reference in &names.references {
-        let (column, qualifier) = (reference.column.as_str(), reference.qualifier.as_deref());
+        let column = reference.column.as_str();
+        let qualifier = reference.qualifier.as_deref();
         let holders = schemas.iter().filter(|(_, all)| all.index_of(column).is_ok());
         let holders: BTreeSet<String> = holders.map(|(key, _)| key.clone()).collect();
         let found = reference.suppliers(&holders);
@@ -199,7 +202,8 @@ pub(crate) async fn plan_condition(
     table: &Address,
     condition: &str,
 ) -> Result<(), Error> {
-    let (from, alias) = (sql_name(table), quote::identifier(&table.1));
+    let from = sql_name(table);
+    let alias = quote::identifier(&table.1);
     let sql = format!("SELECT 1 FROM {from} AS {alias} WHERE false OR ({condition})");
     let planned = planner.plan(&sql).await?.bind(Vec::new())?;
     planner.schema(&planned).await.map(drop)
@@ -211,7 +215,8 @@ pub(crate) async fn bind_policy(
     table: &Address,
     policy: RowPolicy,
 ) -> Result<RowPolicy, Error> {
-    let (planner, table) = (for_policies(&caller.scope)?, table.clone());
+    let planner = for_policies(&caller.scope)?;
+    let table = table.clone();
     caller
         .run_on_query_pool(Box::pin(async move {
             plan_condition(&planner, &table, &policy.condition).await?;
@@ -219,7 +224,8 @@ pub(crate) async fn bind_policy(
             if condition != policy.condition {
                 plan_condition(&planner, &table, &condition).await?;
             }
-            let (names, from) = (Names::of(&condition)?, sql_name(&table));
+            let names = Names::of(&condition)?;
+            let from = sql_name(&table);
             let own = relation_columns(&planner, &from).await?;
             let mut bound = bind_names(&planner, &names, &table.1, &own).await?;
             bound.is_strict = nulls::is_strict(&condition);

@@ -37,7 +37,8 @@ pub(super) fn parts(name: &ObjectName) -> Vec<Ident> {
 
 /// Adds the schema to each relation that the search path finds, and keeps the rest of the text.
 pub(super) fn qualified(scope: &Scope, condition: &str) -> Result<String, Error> {
-    let (mut sql, mut tables) = (format!("{PREFIX}{condition})"), Vec::new());
+    let mut sql = format!("{PREFIX}{condition})");
+    let mut tables = Vec::new();
     let mut statement = parse(&sql)?;
     visit_tables(&mut statement, &mut |name| tables.push(parts(name)));
     let _: ControlFlow<()> = visit_expressions(statement.as_ref(), |expr| {
@@ -177,7 +178,8 @@ pub(crate) struct Names {
 impl Names {
     pub fn of(condition: &str) -> Result<Self, Error> {
         let sql = format!("{PREFIX}{condition})");
-        let (mut statement, mut search) = (parse(&sql)?, Search::default());
+        let mut statement = parse(&sql)?;
+        let mut search = Search::default();
         visit_tables(&mut statement, &mut |name| {
             let written = parts(name);
             let last = written.iter().skip(written.len().saturating_sub(2));
@@ -186,13 +188,15 @@ impl Names {
             search.names.relations.insert(key, name.to_string());
         });
         let _ = statement.as_ref().walk(&mut search);
-        let (mut names, tokens) = (search.names, tokenize(condition).unwrap_or_default());
+        let mut names = search.names;
+        let tokens = tokenize(condition).unwrap_or_default();
         // The visitor reaches neither join keys nor `table.*` as an argument.
         let tokens: Vec<&Token> = tokens.iter().map(|own| &own.token).collect();
         for (at, token) in tokens.iter().enumerate() {
             let rest = &tokens[at + 1..];
             if is_keyword(token, "natural") {
-                (names.lists_columns, names.has_natural_join) = (true, true);
+                names.lists_columns = true;
+                names.has_natural_join = true;
             } else if is_keyword(token, "using") {
                 let list = rest.strip_prefix(&[&Token::LParen]).unwrap_or_default();
                 let list = list.iter().take_while(|own| ***own != Token::RParen);

@@ -201,11 +201,13 @@ async fn inputs_of(
     condition: &str,
 ) -> Result<BTreeSet<Column>, Error> {
     let column = |origin: &Origin| (origin.table.clone(), origin.column.clone());
-    let (from, alias) = (sql_name(table), quote::identifier(&table.1));
+    let from = sql_name(table);
+    let alias = quote::identifier(&table.1);
     let sql = format!("SELECT 1 FROM {from} AS {alias} WHERE ({condition})");
     let direct = lineage_of(planner, &sql).await?;
     let mut pending: Vec<Column> = direct.rows.iter().map(column).collect();
-    let (mut found, mut marts) = (BTreeSet::new(), BTreeMap::new());
+    let mut found = BTreeSet::new();
+    let mut marts = BTreeMap::new();
     while let Some(next) = pending.pop() {
         if !found.insert(next.clone()) {
             continue;
@@ -244,7 +246,8 @@ pub(crate) fn policy_inputs<'a>(
     table: &'a str,
 ) -> BoxFuture<'a, Result<BTreeMap<String, String>, Error>> {
     Box::pin(async move {
-        let (rules, mut all) = (planner.scope.stored_rules()?, BTreeMap::new());
+        let rules = planner.scope.stored_rules()?;
+        let mut all = BTreeMap::new();
         for (of, own) in &rules.row_security {
             let (schema, name) = of.split_once('.').unwrap_or_default();
             let address = (schema.to_owned(), name.to_owned());

@@ -72,7 +72,8 @@ fn cancel_backend(context: &CallContext<'_>, args: &[ScalarValue]) -> DfResult<S
     }
     let Some(pid) = as_integer(first(args)) else { return Ok(ScalarValue::Boolean(None)) };
     let Ok(target) = i32::try_from(pid).map(Target::Backend) else { return Ok(false.into()) };
-    let (activity, user) = (scope.resources.activity(), scope.own_queries());
+    let activity = scope.resources.activity();
+    let user = scope.own_queries();
     if activity.cancel(scope.tenant, user.as_deref(), target) {
         return Ok(true.into());
     }

@@ -129,7 +129,8 @@ fn has_on_table(
     args: &[ScalarValue],
     count: usize,
 ) -> DfResult<ScalarValue> {
-    let (holder, named) = (context.asked(args, count)?, from_end(args, count - 1));
+    let holder = context.asked(args, count)?;
+    let named = from_end(args, count - 1);
     let Some((holder, table)) = holder.zip(context.address(named)?) else { return flag(None) };
     let can_write =
         holder.can_write() && context.any_relation(named)?.is_some_and(|r| r.sql_table().is_some());

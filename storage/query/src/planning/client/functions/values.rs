@@ -52,10 +52,12 @@ fn pretty_size(bytes: i64) -> String {
     if bytes.unsigned_abs() < 10 * 1_024 {
         return format!("{bytes} bytes");
     }
-    let (mut halves, mut unit) = (bytes / 512, "kB");
+    let mut halves = bytes / 512;
+    let mut unit = "kB";
     for larger in ["MB", "GB", "TB", "PB"] {
         if halves.abs() >= 20 * 1_024 - 1 {
-            (halves, unit) = (halves / 1_024, larger);
+            halves = halves / 1_024;
+            unit = larger;
         }
     }
     format!("{} {unit}", halves / 2 + halves % 2)

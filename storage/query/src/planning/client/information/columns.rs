@@ -12,7 +12,8 @@ use crate::relations::system::cells::{Cell, maybe, maybe_number, text};
 use crate::relations::tables::sequences::{Identity, Sequence};
 
 pub(super) fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (columns, mut out) = (Columns::new(known)?, Vec::new());
+    let columns = Columns::new(known)?;
+    let mut out = Vec::new();
     for r in listed(known).filter(|r| r.schema != NAME) {
         let queried = query_schema(&*r.columns(known.scope)?);
         for (field, column) in queried.fields().iter().zip(columns.of(r)?) {

@@ -19,7 +19,8 @@ struct NotNull {
 }
 
 fn not_nulls(known: &Metadata<'_>) -> Result<Vec<NotNull>> {
-    let (columns, mut out) = (Columns::new(known)?, Vec::new());
+    let columns = Columns::new(known)?;
+    let mut out = Vec::new();
     for r in known.relations.iter().filter(|r| r.sql_table().is_some()) {
         for column in columns.of(r)?.iter().filter(|column| column.is_required) {
             out.push(NotNull {
@@ -113,7 +114,8 @@ pub(super) fn key_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 }
 
 pub(super) fn references(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (all, mut out) = (keys(known)?, Vec::new());
+    let all = keys(known)?;
+    let mut out = Vec::new();
     for key in &all {
         let Some(target) = key.reference() else { continue };
         let unique = key.target(&all).filter(|unique| unique.is_constraint());

@@ -129,7 +129,8 @@ fn grant(known: &Metadata<'_>, r: &Relation, to: &str, last: (&'static str, Cell
 }
 
 fn privileges(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (readers, mut out) = (policies::readers(known.scope)?, Vec::new());
+    let readers = policies::readers(known.scope)?;
+    let mut out = Vec::new();
     let user = &known.scope.session_settings.user;
     let can_write = known.can_write()?;
     for r in listed(known) {
@@ -162,7 +163,8 @@ fn column_privileges(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 }
 
 fn tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (catalog, is_postgres) = (&known.scope.slug, known.scope.session_settings.is_postgres);
+    let catalog = &known.scope.slug;
+    let is_postgres = known.scope.session_settings.is_postgres;
     let row = |schema: &str, name: &str, r: Option<&Relation>| {
         let kind = if r.is_some_and(|r| r.query().is_some()) || (is_postgres && schema == NAME) {
             "VIEW"

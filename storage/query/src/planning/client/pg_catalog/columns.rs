@@ -44,7 +44,8 @@ pub(crate) struct Columns<'a> {
 
 impl<'a> Columns<'a> {
     pub(crate) fn new(known: &'a Metadata<'a>) -> Result<Self> {
-        let (views, path) = (known.scope.saved_views()?, SearchPath::of(known.scope));
+        let views = known.scope.saved_views()?;
+        let path = SearchPath::of(known.scope);
         Ok(Self { known, silver: own_keys(known)?, path, sequences: views.sequences(), views })
     }
 
@@ -68,14 +69,17 @@ impl<'a> Columns<'a> {
     }
 
     pub(crate) fn of(&self, r: &Relation) -> Result<Vec<Column<'_>>> {
-        let (scope, table, required) = (self.known.scope, r.sql_table(), self.required(r));
+        let scope = self.known.scope;
+        let table = r.sql_table();
+        let required = self.required(r);
         let owned =
             self.sequences.iter().filter(|s| table.is_some() && s.table.as_deref() == table);
         let identities: Vec<_> =
             owned.map(|own| &own.sequence).filter(|own| own.identity.is_some()).collect();
         let column = |(field, number): (&Arc<Field>, i64)| {
-            let (name, of, uses) =
-                (field.name(), r.type_of(scope, field), RefCell::new(Vec::new()));
+            let name = field.name();
+            let of = r.type_of(scope, field);
+            let uses = RefCell::new(Vec::new());
             let default = table.and_then(|key| {
                 self.views.shown_default(key, name, |used: &Placed| {
                     uses.borrow_mut().push((used.schema.clone(), used.sequence.name.clone()));
@@ -98,7 +102,8 @@ impl<'a> Columns<'a> {
 }
 
 pub(super) fn attributes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (columns, mut out) = (Columns::new(known)?, Vec::new());
+    let columns = Columns::new(known)?;
+    let mut out = Vec::new();
     for r in &known.relations {
         for column in columns.of(r)? {
             let mut row = attribute(r.oid, column.field.name(), column.number, column.of);
@@ -145,7 +150,8 @@ fn each_default(
     known: &Metadata<'_>,
     mut visit: impl FnMut(&Relation, &Column<'_>, i64),
 ) -> Result<()> {
-    let (columns, mut oids) = (Columns::new(known)?, Oids::default());
+    let columns = Columns::new(known)?;
+    let mut oids = Oids::default();
     for r in known.relations.iter().filter(|r| r.sql_table().is_some()) {
         for column in columns.of(r)?.iter().filter(|column| column.default.is_some()) {
             visit(r, column, oids.take(r, column.field.name()));

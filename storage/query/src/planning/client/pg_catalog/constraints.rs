@@ -17,7 +17,8 @@ fn column_list(columns: &[String]) -> String {
 
 /// Returns a constraint as `ALTER TABLE ... ADD` takes it.
 pub(crate) fn definition(known: &Metadata<'_>, key: &Key, is_pretty: bool) -> Option<String> {
-    let (columns, options) = (column_list(&key.columns), key.options);
+    let columns = column_list(&key.columns);
+    let options = key.options;
     let mut sql = match &key.kind {
         KeyKind::Index => return None,
         KeyKind::Primary => format!("PRIMARY KEY ({columns})"),
@@ -59,7 +60,8 @@ fn action_code(action: ReferentialAction) -> Cell {
 }
 
 pub(super) fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (all, mut out) = (keys(known)?, Vec::new());
+    let all = keys(known)?;
+    let mut out = Vec::new();
     for key in &all {
         let kind = match key.kind {
             KeyKind::Primary => "p",
@@ -100,9 +102,11 @@ pub(super) fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 /// Links constraints and indexes to their tables, and each foreign key to the index that it
 /// references, which is how older drivers find it.
 pub(super) fn dependencies(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (all, mut out) = (keys(known)?, Vec::new());
+    let all = keys(known)?;
+    let mut out = Vec::new();
     for key in &all {
-        let (own, table) = (("pg_constraint", key.oid), ("pg_class", key.table.oid));
+        let own = ("pg_constraint", key.oid);
+        let table = ("pg_class", key.table.oid);
         let index = key.index_oid().map(|oid| ("pg_class", oid));
         if key.is_constraint() {
             let referenced = key.target(&all).and_then(Key::index_oid);

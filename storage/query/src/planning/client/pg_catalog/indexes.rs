@@ -147,7 +147,8 @@ fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         let Some((index, table)) = key.index.as_ref().zip(known.by_oid(key.table.oid)) else {
             continue;
         };
-        let (columns, width) = (columns(known, table, index)?, index.parts.len());
+        let columns = columns(known, table, index)?;
+        let width = index.parts.len();
         let computed = parts(index).zip(&columns).filter(|(_, column)| column.number == 0);
         let computed: Vec<_> = computed.map(|(sql, _)| expressions::shown(sql, false)).collect();
         let order = |p: &IndexPart| i64::from(p.is_descending) + 2 * i64::from(p.nulls_first);

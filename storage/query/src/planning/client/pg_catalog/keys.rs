@@ -121,7 +121,8 @@ impl Key {
 /// Returns the primary and business keys of Silver. On the PostgreSQL listener, they have only
 /// listed columns.
 pub(crate) fn own_keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
-    let (scope, mut out) = (known.scope, Vec::new());
+    let scope = known.scope;
+    let mut out = Vec::new();
     let is_postgres = scope.session_settings.is_postgres;
     let business =
         is_postgres.then(|| scope.keys.business(&scope.catalog, scope.tenant)).transpose()?;
@@ -148,7 +149,8 @@ pub(crate) fn keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
 }
 
 fn of_silver(known: &Metadata<'_>) -> Result<Vec<Key>> {
-    let (scope, mut out) = (known.scope, own_keys(known)?);
+    let scope = known.scope;
+    let mut out = own_keys(known)?;
     let silver: Vec<&Relation> = known.relations.iter().filter(|r| r.schema == SILVER).collect();
     let named = |name: &str| silver.iter().copied().find(|r| r.name == name);
     let foreign = scope.keys.foreign(&scope.catalog, scope.tenant)?;
@@ -186,7 +188,9 @@ fn add(all: &mut Vec<Key>, table: &Relation, kind: KeyKind, columns: Vec<String>
 
 /// A foreign key is omitted if the user cannot read the table that it references.
 fn of_sql_tables(known: &Metadata<'_>) -> Result<Vec<Key>> {
-    let (views, mut oids, mut out) = (known.scope.saved_views()?, Oids::default(), Vec::new());
+    let views = known.scope.saved_views()?;
+    let mut oids = Oids::default();
+    let mut out = Vec::new();
     let tables = known.relations.iter().filter_map(|r| Some((r.sql_table()?, r)));
     let by_key: HashMap<&str, &Relation> = tables.clone().collect();
     for (key, r) in tables {

@@ -117,8 +117,11 @@ fn class(oid: i64, schema: &str, name: &str, kind: &str) -> SparseRow {
 
 /// Lists relations and indexes.
 fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (scope, keys) = (known.scope, keys::keys(known)?);
-    let (indexed, mut linked, mut checks) = (indexed_tables(&keys), HashSet::new(), HashMap::new());
+    let scope = known.scope;
+    let keys = keys::keys(known)?;
+    let indexed = indexed_tables(&keys);
+    let mut linked = HashSet::new();
+    let mut checks = HashMap::new();
     for key in &keys {
         match &key.kind {
             KeyKind::Foreign(target) => linked.extend([key.table.oid, target.table.oid]),
@@ -127,7 +130,8 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         }
     }
     let rules = scope.resources.access_rules(scope.tenant)?;
-    let (user, can_write) = (&scope.session_settings.user, known.can_write()?);
+    let user = &scope.session_settings.user;
+    let can_write = known.can_write()?;
     let mut out = Vec::with_capacity(known.relations.len());
     for r in &known.relations {
         let mut row = class(r.oid, &r.schema, &r.name, r.kind());

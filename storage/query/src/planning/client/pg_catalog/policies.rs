@@ -44,7 +44,8 @@ fn name_of(scope: &Scope, grantee: &Grantee) -> Result<Option<String>> {
 pub(in crate::planning::client) fn readers(
     scope: &Scope,
 ) -> Result<BTreeMap<(String, String), Vec<String>>> {
-    let (rules, mut all) = (visible_rules(scope)?, BTreeMap::<_, Vec<String>>::new());
+    let rules = visible_rules(scope)?;
+    let mut all = BTreeMap::<_, Vec<String>>::new();
     for grant in rules.grants.iter().filter(|grant| grant.privileges.contains(&Privilege::Select)) {
         if let Securable::Table(schema, name) = &grant.on {
             all.entry((schema.clone(), name.clone()))
@@ -73,7 +74,8 @@ fn roles_of(scope: &Scope, policy: &RowPolicy) -> Result<BTreeMap<i64, String>> 
 
 /// Returns the groups and other users that `pg_policy` refers to, by OID.
 pub(in crate::planning::client) fn roles(scope: &Scope) -> Result<BTreeMap<i64, String>> {
-    let (rules, mut all) = (visible_rules(scope)?, BTreeMap::new());
+    let rules = visible_rules(scope)?;
+    let mut all = BTreeMap::new();
     for policy in rules.row_security.values().flat_map(|own| own.policies.values()) {
         all.extend(roles_of(scope, policy)?.into_iter().filter(|(oid, _)| *oid > OWNER));
     }
@@ -82,7 +84,8 @@ pub(in crate::planning::client) fn roles(scope: &Scope) -> Result<BTreeMap<i64, 
 
 /// Returns the rows of `pg_policy`.
 pub(super) fn records(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (rules, mut out) = (visible_rules(known.scope)?, Vec::new());
+    let rules = visible_rules(known.scope)?;
+    let mut out = Vec::new();
     for r in &known.relations {
         let table = format!("{}.{}", r.schema, r.name);
         for (name, policy) in
@@ -104,7 +107,8 @@ pub(super) fn records(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 
 /// Returns the rows of `pg_policies`.
 pub(super) fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (rules, mut out) = (visible_rules(known.scope)?, Vec::new());
+    let rules = visible_rules(known.scope)?;
+    let mut out = Vec::new();
     for (table, own) in &rules.row_security {
         let (schema, table) = table.split_once('.').unwrap_or_default();
         for (name, policy) in &own.policies {

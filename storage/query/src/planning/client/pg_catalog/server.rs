@@ -201,7 +201,8 @@ fn activity(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         );
         row
     };
-    let (running, mut rows) = (known.scope.running()?, BTreeMap::new());
+    let running = known.scope.running()?;
+    let mut rows = BTreeMap::new();
     for c in running.connections {
         let mut row = backend(c.pid, &c.user, c.address, c.connected_at, &c.application);
         let state = if c.is_in_transaction { "idle in transaction" } else { "idle" };
@@ -241,7 +242,8 @@ fn zones() -> Vec<SparseRow> {
 
 /// Lists the abbreviations of both seasons. An ambiguous one has its most common meaning.
 fn abbreviations() -> Vec<SparseRow> {
-    let (now, mut all) = (Utc::now().naive_utc(), BTreeMap::<String, Vec<TzOffset>>::new());
+    let now = Utc::now().naive_utc();
+    let mut all = BTreeMap::<String, Vec<TzOffset>>::new();
     for at in [0, 120, 240].map(|days| now + Days::new(days)) {
         for offset in TZ_VARIANTS.iter().map(|zone| zone.offset_from_utc_datetime(&at)) {
             if let Some(name) = offset.abbreviation() {

@@ -78,7 +78,8 @@ fn usage(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 }
 
 fn rows(known: &Metadata<'_>, materialized: bool) -> Result<Vec<SparseRow>> {
-    let (scope, mut out) = (known.scope, Vec::new());
+    let scope = known.scope;
+    let mut out = Vec::new();
     let is_visible =
         |email: &String| *email == scope.session_settings.user || !scope.hidden.contains(&"users");
     for r in &known.relations {
@@ -86,7 +87,8 @@ fn rows(known: &Metadata<'_>, materialized: bool) -> Result<Vec<SparseRow>> {
             continue;
         };
         let owner = scope.catalog.view().get::<Users>(&(scope.tenant, view.owner))?;
-        let (name, owner) = (text(&r.name), maybe(owner.map(|user| user.email).filter(is_visible)));
+        let name = text(&r.name);
+        let owner = maybe(owner.map(|user| user.email).filter(is_visible));
         let mut row = vec![("schemaname", text(&r.schema)), ("definition", text(&view.sql))];
         if materialized {
             let is_built = Cell::Flag(r.rows() >= 0);

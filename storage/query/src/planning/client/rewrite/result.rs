@@ -72,7 +72,8 @@ impl ResultColumns {
     }
 
     pub(crate) fn apply(&self, plan: LogicalPlan, state: &SessionState) -> DfResult<LogicalPlan> {
-        let (schema, mut exprs) = (Arc::clone(plan.schema()), Vec::new());
+        let schema = Arc::clone(plan.schema());
+        let mut exprs = Vec::new();
         let width = schema.fields().len();
         // Unnesting a struct also yields several columns.
         if self.0.len() != width && self.0.iter().all(Option::is_some) {

@@ -120,7 +120,8 @@ fn correlated_series(factor: &TableFactor) -> Option<TableFactor> {
         return None;
     };
     let series = call(SERIES, operands(&args.args).filter(|_| last(name) == SERIES)?);
-    let (mut names, mut units) = (0, 0);
+    let mut names = 0;
+    let mut units = 0;
     let subquery = visit_expressions(&series, |expr| {
         match expr {
             Expr::Subquery(_) => return ControlFlow::Break(()),

@@ -172,7 +172,8 @@ fn rows(factor: &mut TableFactor) -> Option<TableFactor> {
     let TableFactor::Table { name, args, alias, with_ordinality: false, .. } = factor else {
         return None;
     };
-    let (values, function) = (operands(&args.as_ref()?.args)?, last(name));
+    let values = operands(&args.as_ref()?.args)?;
+    let function = last(name);
     let own = alias.clone().unwrap_or_else(|| TableAlias {
         explicit: true,
         name: Ident::new(&function),
@@ -189,8 +190,9 @@ fn rows(factor: &mut TableFactor) -> Option<TableFactor> {
             0,
         ) => {
             let view = Ident::new(function.replace("show_all_", ""));
-            (*name, *args, *alias) =
-                (ObjectName::from(vec![Ident::new("pg_catalog"), view]), None, Some(own));
+            *name = ObjectName::from(vec![Ident::new("pg_catalog"), view]);
+            *args = None;
+            *alias = Some(own);
             return None;
         }
         ("pg_options_to_table", 1) => "(SELECT split_part(__o, '=', 1) AS option_name, \

@@ -77,7 +77,8 @@ impl Layout {
         };
         let kinds: Vec<_> =
             columns.iter().map(|&(name, declared)| (name, kind(declared))).collect();
-        let (mut fields, mut listed) = (Vec::new(), Vec::new());
+        let mut fields = Vec::new();
+        let mut listed = Vec::new();
         for (field, &(name, declared)) in schema(&kinds).fields().iter().zip(columns) {
             let field = match declared {
                 "interval" => {
@@ -201,7 +202,8 @@ impl MetaTable {
         };
         let rows = batch(&kinds, &given.into_iter().map(fill).collect::<Vec<_>>())?;
         // Intervals are generated as text.
-        let (schema, mut columns) = (layout.schema.project(projection)?, Vec::new());
+        let schema = layout.schema.project(projection)?;
+        let mut columns = Vec::new();
         for (values, field) in rows.columns().iter().zip(schema.fields()) {
             columns.push(cast(values, field.data_type())?);
         }

@@ -182,7 +182,8 @@ impl Codec {
                 Ok(JoinKeysExec::plan(&only(inputs)?, column, role, keys))
             }
             Operator::Receive { partitions, order } => {
-                let (input, mut keys) = (only(inputs)?, Vec::new());
+                let input = only(inputs)?;
+                let mut keys = Vec::new();
                 for SortKey { expr, descending, nulls_first } in order {
                     let expr = self.decode_expr(&expr, &input.schema())?;
                     keys.push(PhysicalSortExpr::new(expr, SortOptions { descending, nulls_first }));

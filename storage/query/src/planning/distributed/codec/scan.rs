@@ -110,7 +110,8 @@ impl Codec {
     /// Returns a leaf of which each task reads an equal part, if `node` scans a table of the lake.
     pub fn split_scan(&self, node: &Plan, tasks: usize) -> DfResult<Option<Plan>> {
         let Some((config, parquet)) = as_lake_scan(node) else { return Ok(None) };
-        let (common, each) = (self.describe_scan(config, parquet)?, config.file_groups.len());
+        let common = self.describe_scan(config, parquet)?;
+        let each = config.file_groups.len();
         let mut parts = Vec::new();
         for groups in split_evenly(&config.file_groups, each * tasks).chunks(each) {
             let mut scan = common.clone();
@@ -159,7 +160,8 @@ impl Codec {
 
     /// Rebuilds a scan with this node's caches, if all its files belong to the session's tenant.
     pub(super) fn build_scan(&self, scan: Scan) -> DfResult<Plan> {
-        let (state, scope): (&dyn Session, _) = (&*self.planner.state, &self.planner.scope);
+        let state: &dyn Session = &*self.planner.state;
+        let scope = &self.planner.scope;
         let schema = protobuf::Schema::decode(scan.schema).map_err(invalid)?;
         let schema = Schema::try_from(&schema).map_err(invalid)?;
         let stored = schema.project(&(0..scan.stored).collect::<Vec<_>>())?;

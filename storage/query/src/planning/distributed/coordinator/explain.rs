@@ -50,7 +50,8 @@ pub(super) async fn analyze(
         Ok(staged) => staged,
         Err(e) => return stay_local(query, &reason(&e)),
     };
-    let (schema, summary) = (query.local.schema(), summary(&staged));
+    let schema = query.local.schema();
+    let summary = summary(&staged);
     let (plan, mut rows) = query.launch(staged)?;
     let report = async move {
         while let Some(batch) = rows.next().await {

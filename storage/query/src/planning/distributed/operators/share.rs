@@ -57,8 +57,10 @@ impl ExecutionPlan for ShareExec {
         partition: usize,
         context: Arc<TaskContext>,
     ) -> DfResult<SendableRecordBatchStream> {
-        let (task, each) = (*DistributedTaskContext::from_ctx(&context), self.partitions);
-        let (keys, total) = (self.keys.clone(), (each * task.task_count) as u64);
+        let task = *DistributedTaskContext::from_ctx(&context);
+        let each = self.partitions;
+        let keys = self.keys.clone();
+        let total = (each * task.task_count) as u64;
         let rows = self.input.execute(partition, context)?.map(move |batch| -> DfResult<_> {
             let batch = batch?;
             let mut hashes = vec![0; batch.num_rows()];

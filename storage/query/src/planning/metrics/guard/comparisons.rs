@@ -42,7 +42,8 @@ fn compare(subject: &Expr, value: &Expr, inputs: &Inputs, models: &[&Model]) -> 
         return Ok(());
     };
     let Some(column) = dimension.try_as_col() else { return Ok(()) };
-    let (model, name) = (models[*scan], column.name.as_str());
+    let model = models[*scan];
+    let name = column.name.as_str();
     // DataFusion would read the number as days since 1970.
     if model.grains.iter().any(|grain| grain.name() == name)
         && value.get_type(&inputs.schema).is_ok_and(|of| of.is_numeric())

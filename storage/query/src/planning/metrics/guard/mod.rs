@@ -81,7 +81,8 @@ impl Guard {
             Origin::Dimension(of, value) if *of == metric.scan => Some(value.as_ref().clone()),
             _ => None,
         });
-        let (metric, conditions) = (metric.name.to_string(), scan.conditions.clone());
+        let metric = metric.name.to_string();
+        let conditions = scan.conditions.clone();
         Suggestion { table: &scan.table, metric, keys: keys.collect(), conditions }.refuse(reason)
     }
 
@@ -167,7 +168,8 @@ impl Guard {
     }
 
     fn scan(&mut self, table: ModelTable) -> Vec<Traced> {
-        let (scan, first) = (self.scans.len(), self.next_id);
+        let scan = self.scans.len();
+        let first = self.next_id;
         let mut columns = Vec::new();
         for name in table.schema.fields().iter().map(|field| field.name().as_str()) {
             columns.push(self.column(match Measure::named(&table.model, name) {

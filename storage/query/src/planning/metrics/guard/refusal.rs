@@ -48,7 +48,8 @@ pub(in crate::planning::metrics) fn misfit(
     measure: Measure<'_>,
     columns: &BTreeSet<String>,
 ) -> Option<String> {
-    let (metric, name) = (measure.metric, &measure.metric.name);
+    let metric = measure.metric;
+    let name = &measure.metric.name;
     if let Some(column) = columns.iter().find(|column| !metric.allows(column)) {
         let allowed = match metric.dimensions.is_empty() {
             true => "it has no dimensions".to_owned(),
@@ -157,7 +158,8 @@ fn wrap_metrics(planner: &Planner, sql: &Sql, error: &Error) -> Option<(String, 
         models.extend(name.and_then(|name| definitions.model(&name.value.to_lowercase())));
         ControlFlow::<()>::Continue(())
     });
-    let (mut named, mut wrapped) = (None, None::<ast::Expr>);
+    let mut named = None;
+    let mut wrapped = None::<ast::Expr>;
     let _ = visit_expressions_mut(&mut *statement, |expr| {
         let name = match &*expr {
             ast::Expr::Identifier(name) => Some(name.value.to_lowercase()),

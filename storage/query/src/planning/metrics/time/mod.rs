@@ -222,7 +222,8 @@ impl Timeline<'_> {
 
     /// Plans one row for each period and step that it reads.
     fn periods(&self, keys: &[Key<'_>], timings: Vec<Timing>) -> DfResult<LogicalPlanBuilder> {
-        let (selection, table) = (self.selection, &self.selection.table);
+        let selection = self.selection;
+        let table = &self.selection.table;
         let now = self.planner.state.execution_props().query_execution_start_time;
         let model = &self.rows.model;
         // The steps of a table that is always current advance in UTC, as marts do.

@@ -166,7 +166,8 @@ impl ScalarUDFImpl for Steps {
         let arguments = args.args.iter().map(|value| value.to_array(args.number_rows));
         let arguments = arguments.collect::<DfResult<Vec<ArrayRef>>>()?;
         let Some(known) = arguments.first() else { return internal_err!("expected an argument") };
-        let (end, mut lists) = (self.end_of_peers(&arguments)?, Vec::new());
+        let end = self.end_of_peers(&arguments)?;
+        let mut lists = Vec::new();
         for list in as_list_array(known)?.iter() {
             let steps = match list {
                 Some(list) => {

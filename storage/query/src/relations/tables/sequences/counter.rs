@@ -102,7 +102,8 @@ impl Counter {
         unused.retain(|id| *id != self.id);
         // The values of a statement that writes rows matter only once these have committed.
         let is_durable = !scope.views.is_writing || matches!(step, SequenceStep::Set(_));
-        let (tenant, counter) = (scope.tenant, self.id.clone());
+        let tenant = scope.tenant;
+        let counter = self.id.clone();
         let command = MoveSequence { tenant, counter, initial, step, unused, is_durable };
         match scope.catalog.propose("node", Command::MoveSequence(command)).await? {
             Reply::Sequence(range) => Ok(range),

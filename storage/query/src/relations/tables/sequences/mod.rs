@@ -108,7 +108,8 @@ impl Sequence {
 
     /// Changes the type, and the limits that were those of the old type.
     pub fn retype(&mut self, kind: IntegerType) {
-        let (old, new) = (self.kind.limits(), kind.limits());
+        let old = self.kind.limits();
+        let new = kind.limits();
         self.kind = kind;
         if self.rule.min == old.0 {
             self.rule.min = new.0;
@@ -257,7 +258,8 @@ impl Views {
 /// above 0 distinguishes it from names that are taken.
 pub fn default_name(table: &str, column: &str, number: usize) -> String {
     let suffix = if number == 0 { "seq".to_owned() } else { format!("seq{number}") };
-    let (mut table, mut column) = (table.to_owned(), column.to_owned());
+    let mut table = table.to_owned();
+    let mut column = column.to_owned();
     while table.len() + column.len() + suffix.len() + 2 > 63 {
         let longer = if table.len() > column.len() { &mut table } else { &mut column };
         longer.pop();

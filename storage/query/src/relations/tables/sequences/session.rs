@@ -95,8 +95,8 @@ impl SequenceValues {
 impl Sequence {
     /// Takes the next values, with at most one command to the catalog.
     pub async fn take(&self, scope: &Scope, count: usize) -> Result<Vec<i64>, Error> {
-        let (session, mut values) =
-            (&scope.session_settings.sequences.values, Vec::with_capacity(count));
+        let session = &scope.session_settings.sequences.values;
+        let mut values = Vec::with_capacity(count);
         let reserved = session.take_reserved(self).filter(|_| count > 0);
         let mut left = reserved.map_or(0, |range| self.fill(&mut values, count, range));
         if values.len() < count {
@@ -132,7 +132,9 @@ impl Sequence {
 
     /// Sets the position, as `setval` does.
     pub async fn set(&self, scope: &Scope, position: SequencePosition) -> Result<(), Error> {
-        let (min, max, value) = (self.rule.min, self.rule.max, position.value);
+        let min = self.rule.min;
+        let max = self.rule.max;
+        let value = position.value;
         if !(min..=max).contains(&value) {
             return Err(invalid(format!(
                 "value {value} is out of range for sequence {} ({min} to {max})",

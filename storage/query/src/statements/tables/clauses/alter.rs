@@ -15,7 +15,8 @@ use crate::statements::tables::sequences::parse::identity_change;
 
 /// Parses what follows `ALTER TABLE` or `ALTER VIEW`.
 pub(crate) fn relation(s: &mut Syntax<'_, '_>, is_view: bool) -> Result<Write, Error> {
-    let (if_exists, name) = (s.words("if exists"), only_name(s)?);
+    let if_exists = s.words("if exists");
+    let name = only_name(s)?;
     Ok(Write::Alter { name, if_exists, is_view, actions: s.list(action)? })
 }
 
@@ -45,14 +46,17 @@ fn action(s: &mut Syntax<'_, '_>) -> Result<Alteration, Error> {
     } else if s.words("validate constraint") {
         Alteration::Validate(s.identifier()?)
     } else if s.words("drop constraint") {
-        let (if_exists, name) = (s.words("if exists"), s.identifier()?);
+        let if_exists = s.words("if exists");
+        let name = s.identifier()?;
         Alteration::DropConstraint { name, if_exists, cascade: s.cascade() }
     } else if s.any(&["add column", "add"]) {
-        let (if_not_exists, mut columns) = (s.words("if not exists"), Columns::default());
+        let if_not_exists = s.words("if not exists");
+        let mut columns = Columns::default();
         column::element(s, &mut columns)?;
         Alteration::Add { columns, if_not_exists }
     } else if s.any(&["drop column", "drop"]) {
-        let (if_exists, column) = (s.words("if exists"), s.identifier()?);
+        let if_exists = s.words("if exists");
+        let column = s.identifier()?;
         Alteration::Drop { column, if_exists, cascade: s.cascade() }
     } else if s.any(&["alter column", "alter"]) {
         column_action(s)?
@@ -73,7 +77,8 @@ fn action(s: &mut Syntax<'_, '_>) -> Result<Alteration, Error> {
 }
 
 fn column_action(s: &mut Syntax<'_, '_>) -> Result<Alteration, Error> {
-    let (column, mut columns) = (s.identifier()?, Columns::default());
+    let column = s.identifier()?;
+    let mut columns = Columns::default();
     if let Some(change) = identity_change(s)? {
         return Ok(Alteration::Identity(column, change));
     } else if s.words("set default") {

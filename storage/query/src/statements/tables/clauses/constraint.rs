@@ -20,8 +20,10 @@ pub(super) fn parse(
     name: Option<String>,
     own: &[String],
 ) -> Result<NewConstraint, Error> {
-    let (mut options, mut columns) = (ConstraintOptions::default(), own.to_vec());
-    let (is_primary, is_unique) = (s.follows("primary key"), s.follows("unique"));
+    let mut options = ConstraintOptions::default();
+    let mut columns = own.to_vec();
+    let is_primary = s.follows("primary key");
+    let is_unique = s.follows("unique");
     if s.any(&["primary key", "unique", "foreign key"]) {
         nulls(s)?;
         if s.follows("using index") && own.is_empty() {
@@ -38,7 +40,8 @@ pub(super) fn parse(
         s.words("using index tablespace pg_default");
         if is_primary { Rule::Primary } else { Rule::Unique }
     } else if s.words("references") {
-        let (table, referenced) = (s.name()?, s.enclosed_list(key_part)?);
+        let table = s.name()?;
+        let referenced = s.enclosed_list(key_part)?;
         options = actions(s)?;
         Rule::Foreign { table, referenced }
     } else if s.words("check") {
@@ -65,7 +68,8 @@ pub(super) fn nulls(s: &mut Syntax<'_, '_>) -> Result<(), Error> {
 
 /// Parses a column or an expression of a key.
 pub(super) fn key_part(s: &mut Syntax<'_, '_>) -> Result<String, Error> {
-    let (start, next) = (s.mark(), s.peek(1));
+    let start = s.mark();
+    let next = s.peek(1);
     // A column can have the name of a keyword that starts an expression.
     let is_column = matches!(next, Token::Comma | Token::RParen)
         || ["asc", "collate", "desc", "nulls"].iter().any(|word| is_keyword(next, word));
@@ -103,7 +107,8 @@ fn action(s: &mut Syntax<'_, '_>) -> Result<ReferentialAction, Error> {
 
 /// Parses the attributes that end a constraint. Existing rows are checked in spite of `NOT VALID`.
 fn timing(s: &mut Syntax<'_, '_>, rule: &Rule) -> Result<Timing, Error> {
-    let (mut is_deferrable, mut is_deferred) = (None, false);
+    let mut is_deferrable = None;
+    let mut is_deferred = false;
     loop {
         if s.words("deferrable") {
             is_deferrable = Some(true);

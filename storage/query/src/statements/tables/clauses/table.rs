@@ -39,9 +39,11 @@ pub(crate) fn only_name(s: &mut Syntax<'_, '_>) -> Result<ViewName, Error> {
 
 /// Parses what follows `CREATE TABLE`.
 pub(crate) fn create(s: &mut Syntax<'_, '_>, is_temporary: bool) -> Result<CreateTable, Error> {
-    let (if_not_exists, name) = (s.words("if not exists"), s.name()?);
+    let if_not_exists = s.words("if not exists");
+    let name = s.name()?;
     let create = CreateView { if_not_exists, ..CreateView::table(name, String::new()) };
-    let (mut table, start) = (CreateTable::new(create, is_temporary), s.mark());
+    let mut table = CreateTable::new(create, is_temporary);
+    let start = s.mark();
     match s.enclosed_list(Syntax::identifier) {
         Ok(names) if names.is_empty() || !s.is_at_end() => table.create.columns = names,
         _ => {
@@ -57,13 +59,15 @@ pub(crate) fn create(s: &mut Syntax<'_, '_>, is_temporary: bool) -> Result<Creat
     if table.columns.is_none() {
         s.require("as")?;
         let query = s.query()?;
-        (table.create.sql, table.has_rows) = (query.sql, query.has_data);
+        table.create.sql = query.sql;
+        table.has_rows = query.has_data;
     }
     Ok(table)
 }
 
 fn like(s: &mut Syntax<'_, '_>, position: usize) -> Result<Like, Error> {
-    let (source, mut included) = (s.name()?, BTreeSet::new());
+    let source = s.name()?;
+    let mut included = BTreeSet::new();
     loop {
         let includes = s.words("including");
         if !includes && !s.words("excluding") {

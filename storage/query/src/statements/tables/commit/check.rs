@@ -53,7 +53,8 @@ pub(super) fn check_draft<'a>(
     tables: &'a [StoredTable],
 ) -> BoxFuture<'a, Result<(ViewChange, String), Error>> {
     Box::pin(async move {
-        let (mut views, mut refreshed) = (draft.apply(old)?, BTreeSet::new());
+        let mut views = draft.apply(old)?;
+        let mut refreshed = BTreeSet::new();
         for (key, view) in views.all.iter_mut().filter(|(_, view)| view.is_pending()) {
             match Arc::make_mut(view) {
                 SavedRelation::Table(table) => new_revision(table),

@@ -42,7 +42,8 @@ impl Committer {
         draft: &Draft,
         change: &ViewChange,
     ) -> Result<Command, Error> {
-        let (continued, replaced) = (change.views.written(true), change.views.written(false));
+        let continued = change.views.written(true);
+        let replaced = change.views.written(false);
         let mut change = self.settled(tenant, draft, change, &continued)?;
         change.builds.clear();
         let written = continued.into_iter().chain(replaced);

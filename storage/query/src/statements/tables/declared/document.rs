@@ -172,7 +172,8 @@ impl Views {
 
     /// Returns the declaration of the table with a key.
     pub fn declared_table(&self, key: &str) -> Option<DeclaredTable> {
-        let (table, rules) = (self.table(key)?, self.constraints_of(key));
+        let table = self.table(key)?;
+        let rules = self.constraints_of(key);
         let (schema, name) = table.address(key);
         let mut declared = DeclaredTable {
             schema: (!["gold", "public"].contains(&schema)).then(|| schema.to_owned()),
@@ -240,14 +241,16 @@ impl Views {
             let (serial, _) = SERIALS.iter().find(|(_, stored)| *stored == column.sql_type)?;
             (*serial).clone_into(&mut column.sql_type);
         }
-        (column.default, column.sequence) = (None, DeclaredSequence::of_column(generator));
+        column.default = None;
+        column.sequence = DeclaredSequence::of_column(generator);
         Some(column)
     }
 
     /// Returns what a relation needs: the relations that it reads or references, as `gold.KEY` or
     /// `schema.name`, and the sequences of their defaults.
     pub fn needs_of(&self, key: &str) -> (BTreeSet<String>, BTreeSet<String>) {
-        let (mut relations, mut sequences) = (BTreeSet::new(), BTreeSet::new());
+        let mut relations = BTreeSet::new();
+        let mut sequences = BTreeSet::new();
         let mut pending = vec![key.to_owned()];
         while let Some(key) = pending.pop() {
             let Some(relation) = self.all.get(&key) else { continue };

@@ -99,7 +99,8 @@ impl Runner<'_> {
     async fn run(&self, draft: &mut Draft, sql: &str) -> Result<(), Error> {
         let statement = WriteStatement::parse(sql.to_owned())?;
         let statement = statement.ok_or_else(|| invalid(format!("{sql} is not a definition")))?;
-        let (reader, host) = (self.open()?, &self.committer.host);
+        let reader = self.open()?;
+        let host = &self.committer.host;
         *draft = execute::write(&reader, self.by, host, draft, &statement).await?.draft;
         Ok(())
     }
@@ -137,10 +138,11 @@ impl Runner<'_> {
                 Some(_) => "ALTER",
                 None => "CREATE",
             };
-            let ((schema, name), fault) =
-                (sequence_address(title), |e| about("sequence", title, e));
+            let (schema, name) = sequence_address(title);
+            let fault = |e| about("sequence", title, e);
             self.create_schema(draft, schema).await.map_err(fault)?;
-            let (kind, options) = (sequence.kind().name(), sequence.options());
+            let kind = sequence.kind().name();
+            let options = sequence.options();
             let sql = format!("{verb} SEQUENCE {} AS {kind} {options}", qualified(schema, name));
             self.run(draft, &sql).await.map_err(fault)?;
         }

@@ -157,7 +157,8 @@ impl<'a> Script<'a> {
 
     fn comment(&mut self, column: &DeclaredColumn, old: &str) {
         if column.comment != old {
-            let (name, text) = (quote::identifier(&column.name), quote::literal(&column.comment));
+            let name = quote::identifier(&column.name);
+            let text = quote::literal(&column.comment);
             let sql = format!("COMMENT ON COLUMN {}.{name} IS {text}", self.table.qualified());
             self.run(Stage::Columns, sql);
         }
@@ -202,7 +203,8 @@ impl<'a> Script<'a> {
         if ends_serial || old.default.is_some() && old.default != new.default {
             self.change(new, "DROP DEFAULT");
         }
-        let (from, to) = (old.value_type(), new.value_type());
+        let from = old.value_type();
+        let to = new.value_type();
         if from != to && is_lossless {
             self.change(new, &format!("TYPE {to}"));
         } else if from != to {
@@ -261,7 +263,8 @@ impl<'a> Script<'a> {
                     Some(rest) => ("UNIQUE INDEX", rest.trim_start()),
                     None => ("INDEX", sql.as_str()),
                 };
-                let (name, table) = (quote::identifier(name), new.qualified());
+                let name = quote::identifier(name);
+                let table = new.qualified();
                 self.run(Stage::AddKeys, format!("CREATE {kind} {name} ON {table} {rest}"));
             }
         }

@@ -102,7 +102,8 @@ impl Execution<'_> {
             may_use_sequences(sql).then(|| lakewright_sql::dialect::parse_expression(sql).ok());
         // Planning the default reports a syntax error.
         let Some(mut expr) = parsed.flatten() else { return Ok(sql.to_owned()) };
-        let (scope, mut is_bound) = (&self.reader.scope, false);
+        let scope = &self.reader.scope;
+        let mut is_bound = false;
         let failure = visit_expressions_mut(&mut expr, |expr| {
             let Expr::Function(call) = expr else { return ControlFlow::Continue(()) };
             let Some(Expr::Value(literal)) = sequence_argument(call) else {

@@ -31,7 +31,8 @@ impl SequenceEdits {
     pub fn record(&mut self, before: &Views, after: &Views) {
         let (Some(before), Some(after)) = (&before.project, &after.project) else { return };
         for id in before.sequences.keys().chain(after.sequences.keys()) {
-            let (old, new) = (before.sequences.get(id), after.sequences.get(id));
+            let old = before.sequences.get(id);
+            let new = after.sequences.get(id);
             if old != new {
                 let first = Edit { before: old.cloned(), after: None };
                 self.0.entry(id.clone()).or_insert(first).after = new.cloned();

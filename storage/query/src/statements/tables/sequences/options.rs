@@ -59,7 +59,8 @@ fn set_rule(sequence: &mut Sequence, options: &[SequenceOption]) {
             _ => {}
         }
     }
-    let ((lowest, highest), rule) = (sequence.kind.limits(), &mut sequence.rule);
+    let (lowest, highest) = sequence.kind.limits();
+    let rule = &mut sequence.rule;
     let (min, max) = if rule.increment > 0 { (1, highest) } else { (lowest, -1) };
     for option in options {
         match option {
@@ -71,8 +72,9 @@ fn set_rule(sequence: &mut Sequence, options: &[SequenceOption]) {
 }
 
 pub(super) fn validate(scope: &Scope, sequence: &Sequence) -> Result<(), Error> {
-    let (min, max, (lowest, highest)) =
-        (sequence.rule.min, sequence.rule.max, sequence.kind.limits());
+    let min = sequence.rule.min;
+    let max = sequence.rule.max;
+    let (lowest, highest) = sequence.kind.limits();
     if sequence.rule.increment == 0 {
         return Err(bad_option("INCREMENT must not be zero"));
     } else if sequence.cache < 1 {

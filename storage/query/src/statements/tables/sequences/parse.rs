@@ -157,13 +157,16 @@ pub(crate) fn statement(s: &mut Syntax<'_, '_>) -> Result<Option<SequenceStateme
         ));
     }
     Ok(Some(if s.words("create sequence") || s.words("create unlogged sequence") {
-        let (if_not_exists, name) = (s.words("if not exists"), s.name()?);
+        let if_not_exists = s.words("if not exists");
+        let name = s.name()?;
         SequenceStatement::Create { name, if_not_exists, options: options(s)? }
     } else if s.words("alter sequence") {
-        let (if_exists, name) = (s.words("if exists"), s.name()?);
+        let if_exists = s.words("if exists");
+        let name = s.name()?;
         SequenceStatement::Alter { name, if_exists, change: change(s)? }
     } else if s.words("drop sequence") {
-        let (if_exists, names) = (s.words("if exists"), s.list(Syntax::name)?);
+        let if_exists = s.words("if exists");
+        let names = s.list(Syntax::name)?;
         let cascade = !s.words("restrict") && s.words("cascade");
         SequenceStatement::Drop { names, if_exists, cascade }
     } else {

@@ -157,7 +157,8 @@ impl Execution<'_> {
                 }
                 SequenceOption::OwnedBy(None) => {
                     own.schema = self.sequence_schema(&own.schema)?;
-                    (own.table, own.sequence.column) = (None, None);
+                    own.table = None;
+                    own.sequence.column = None;
                 }
                 SequenceOption::OwnedBy(Some((table, column))) => {
                     let (key, view) = self.table(table)?;
@@ -166,7 +167,8 @@ impl Execution<'_> {
                         let message = "a sequence must be in the schema of the table that owns it";
                         return Err(Error::new(ErrorCode::Unmet, message));
                     }
-                    (own.table, own.sequence.column) = (Some(key), Some(column.clone()));
+                    own.table = Some(key);
+                    own.sequence.column = Some(column.clone());
                 }
                 _ => {}
             }

@@ -131,7 +131,8 @@ impl Scanner {
 
     /// Resets the state for a new record.
     pub fn begin(&mut self) {
-        (self.line, self.value) = (CsvLine::default(), JsonValue::default());
+        self.line = CsvLine::default();
+        self.value = JsonValue::default();
     }
 
     /// Returns the start of the next record after a malformed one, if it can be determined.

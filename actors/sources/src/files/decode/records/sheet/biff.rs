@@ -69,7 +69,8 @@ pub fn xls(file: Cursor<Bytes>, sheet: usize, visit: Visit<'_>) -> io::Result<()
     let name = if parts.is_stream("Workbook") { "Workbook" } else { "Book" };
     parts.open_stream(name)?.read_to_end(&mut stream)?;
     let is_biff5 = number(&stream, 4, 2) == 0x500;
-    let (mut styles, mut sheets) = (Styles::default(), Vec::new());
+    let mut styles = Styles::default();
+    let mut sheets = Vec::new();
     for (kind, r) in xls_records(&stream, 0) {
         match kind {
             // Format, XF and BoundSheet8.
@@ -98,7 +99,8 @@ pub fn xls(file: Cursor<Bytes>, sheet: usize, visit: Visit<'_>) -> io::Result<()
 
 /// Reads a number of up to four bytes with seven bits each.
 fn varint(read: &mut impl Read) -> Option<u64> {
-    let (mut value, mut byte) = (0, [0_u8]);
+    let mut value = 0;
+    let mut byte = [0_u8];
     for shift in [0, 7, 14, 21] {
         read.read_exact(&mut byte).ok()?;
         value |= u64::from(byte[0] & 0x7F) << shift;
@@ -110,7 +112,8 @@ fn varint(read: &mut impl Read) -> Option<u64> {
 }
 
 fn xlsb_records(read: impl Read, mut visit: impl FnMut(u64, &[u8])) -> io::Result<()> {
-    let (mut read, mut record) = (BufReader::new(read), Vec::new());
+    let mut read = BufReader::new(read);
+    let mut record = Vec::new();
     while let Some((kind, length)) = varint(&mut read).zip(varint(&mut read)) {
         record.resize(length.min(RECORD_BYTES) as usize, 0);
         read.read_exact(&mut record)?;
@@ -133,7 +136,8 @@ fn sheet_path(parts: &mut ZipArchive<Cursor<Bytes>>, sheet: &str) -> io::Result<
         }
     })?;
     let relationships = BufReader::new(parts.by_name("xl/_rels/workbook.bin.rels")?);
-    let (mut xml, mut buffer) = (quick_xml::Reader::from_reader(relationships), Vec::new());
+    let mut xml = quick_xml::Reader::from_reader(relationships);
+    let mut buffer = Vec::new();
     loop {
         buffer.clear();
         match xml.read_event_into(&mut buffer).map_err(io::Error::other)? {
@@ -168,13 +172,15 @@ pub fn xlsb(file: Cursor<Bytes>, sheet: &str, visit: Visit<'_>) -> io::Result<()
         return Ok(());
     }
     let path = sheet_path(&mut parts, sheet)?;
-    let (mut row, mut next) = (0, 0);
+    let mut row = 0;
+    let mut next = 0;
     let cells = parts.by_name(&path)?;
     xlsb_records(cells, |kind, r| {
         let (column, style) = match kind {
             // BrtRowHdr, the cells, and their short forms without a column.
             0 => {
-                (row, next) = (number(r, 0, 4), 0);
+                row = number(r, 0, 4);
+                next = 0;
                 return;
             }
             0x01..=0x0B => (number(r, 0, 4), number(r, 4, 3)),

@@ -81,12 +81,14 @@ impl Book {
         let sheets = self.sheets.sheets_metadata().iter().filter(|s| s.typ == SheetType::WorkSheet);
         let names: Vec<String> = sheets.map(|sheet| sheet.name.clone()).collect();
         let own: HashSet<String> = names.iter().map(|name| stream_name(name)).collect();
-        let (mut tabs, mut taken) = (Vec::new(), HashSet::new());
+        let mut tabs = Vec::new();
+        let mut taken = HashSet::new();
         for name in names {
             if self.cells(&name, 1)?.rows.is_empty() {
                 continue;
             }
-            let (mut stream, mut copy) = (stream_name(&name), 1);
+            let mut stream = stream_name(&name);
+            let mut copy = 1;
             while copy > 1 && own.contains(&stream) || !taken.insert(stream.clone()) {
                 copy += 1;
                 stream = format!("{}_{copy}", stream_name(&name));

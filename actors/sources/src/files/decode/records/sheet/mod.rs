@@ -89,18 +89,20 @@ impl Sheet {
             .collect();
         let origin = grid.origin.unwrap_or(0);
         grid.rows.retain(|row, _| u64::from(row.saturating_sub(origin)) >= at);
-        let (keys, limit) =
-            (used.into_iter().zip(json_keys(names)).collect(), config.max_record_bytes);
+        let keys = used.into_iter().zip(json_keys(names)).collect();
+        let limit = config.max_record_bytes;
         Ok((Self { rows: grid.rows, keys, columns, at, origin, limit }, notices))
     }
 
     /// Adds the next rows to the batch.
     pub fn pull(&mut self, batch: &mut BatchBuilder, label: &str) -> Result<Pull, SourceError> {
-        let (mut out, mut spans) = (Vec::new(), Vec::new());
+        let mut out = Vec::new();
+        let mut spans = Vec::new();
         while out.len() < PULL_BYTES {
             let Some((row, cells)) = self.rows.pop_first() else { break };
             self.at = u64::from(row.saturating_sub(self.origin)) + 1;
-            let (at, place) = (out.len(), u64::from(row) + 1);
+            let at = out.len();
+            let place = u64::from(row) + 1;
             for (i, (column, key)) in self.keys.iter().enumerate() {
                 let value = cell(&cells, *column).map(values::value).unwrap_or_default();
                 out.push(if i == 0 { b'{' } else { b',' });
@@ -172,7 +174,8 @@ fn remove_totals(
     let mut tail: Vec<Row> = last.take_while(|row| footer::is_candidate(row, shapes)).collect();
     tail.reverse();
     let has_label = |cells: &Cells| matches!(cells.first(), Some((_, Data::String(text))) if footer::has_label(text));
-    let (mut totals, mut subtotals) = (Totals::default(), Vec::new());
+    let mut totals = Totals::default();
+    let mut subtotals = Vec::new();
     let ends_with_total = tail.iter().any(|row| footer::needs_totals(row, shapes));
     if ends_with_total || grid.rows.values().any(has_label) {
         let body = text_rows(grid, used).take(grid.rows.len() - tail.len());

@@ -32,13 +32,18 @@ fn count(element: &BytesStart<'_>, name: &str) -> u32 {
 
 /// Checks the size of `content.xml` and surveys each sheet.
 pub fn survey(content: impl BufRead) -> Result<Vec<Survey>, FileError> {
-    let (mut xml, mut buffer) = (quick_xml::Reader::from_reader(content), Vec::new());
+    let mut xml = quick_xml::Reader::from_reader(content);
+    let mut buffer = Vec::new();
     let mut sheets: Vec<Survey> = Vec::new();
     // The value of the current cell.
     let mut number: Option<f64> = None;
     // The rows and columns that the current element covers.
-    let (mut rows, mut columns) = (0..0u32, 0..0u32);
-    let (mut earlier, mut area, mut width, mut text) = (0usize, 0usize, 0, 0usize);
+    let mut rows = 0..0u32;
+    let mut columns = 0..0u32;
+    let mut earlier = 0usize;
+    let mut area = 0usize;
+    let mut width = 0;
+    let mut text = 0usize;
     while earlier.saturating_add(area) <= MAX_CELLS && text <= MAX_TEXT {
         buffer.clear();
         let event = xml.read_event_into(&mut buffer);
@@ -70,10 +75,14 @@ pub fn survey(content: impl BufRead) -> Result<Vec<Survey>, FileError> {
         match element.name().as_ref() {
             "table:table" => {
                 sheets.push(Survey::default());
-                (earlier, area, width, rows) = (earlier + area, 0, 0, 0..0);
+                earlier = earlier + area;
+                area = 0;
+                width = 0;
+                rows = 0..0;
             }
             "table:table-row" => {
-                (rows, columns) = (rows.end..after(rows.end, "table:number-rows-repeated"), 0..0);
+                rows = rows.end..after(rows.end, "table:number-rows-repeated");
+                columns = 0..0;
             }
             "table:table-cell" | "table:covered-table-cell" => {
                 columns = columns.end..after(columns.end, "table:number-columns-repeated");

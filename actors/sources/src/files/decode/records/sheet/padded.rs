@@ -18,7 +18,9 @@ pub struct Padded(Vec<(f64, Vec<Part>)>);
 impl Padded {
     /// Parses a format of whole numbers. Returns `None` unless it can show a leading zero.
     pub fn parse(code: &str) -> Option<Self> {
-        let (mut sections, mut parts, mut most) = (Vec::new(), Vec::new(), f64::INFINITY);
+        let mut sections = Vec::new();
+        let mut parts = Vec::new();
+        let mut most = f64::INFINITY;
         let mut rest = (code.len() <= MAX_FORMAT).then(|| code.chars())?;
         while let Some(c) = rest.next() {
             match c {
@@ -55,7 +57,8 @@ impl Padded {
     pub fn show(&self, number: f64) -> Option<String> {
         let (_, parts) = self.0.iter().find(|(most, _)| number <= *most)?;
         let first = parts.iter().position(|part| !matches!(part, Part::Literal(_)))?;
-        let (mut digits, mut reversed) = (whole(number)?.to_string(), Vec::new());
+        let mut digits = whole(number)?.to_string();
+        let mut reversed = Vec::new();
         for (at, part) in parts.iter().enumerate().rev() {
             match part {
                 Part::Zero => reversed.push(digits.pop().unwrap_or('0')),

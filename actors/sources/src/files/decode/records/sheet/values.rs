@@ -69,7 +69,8 @@ fn duration(days: f64) -> Value {
         0 => String::new(),
         rest => format!(".{rest:03}"),
     };
-    let (hours, minutes) = (seconds / 3_600, seconds / 60 % 60);
+    let hours = seconds / 3_600;
+    let minutes = seconds / 60 % 60;
     Value::String(format!("{sign}{hours:02}:{minutes:02}:{:02}{fraction}", seconds % 60))
 }
 

@@ -88,7 +88,8 @@ impl Batches {
     ) -> DfResult<Self> {
         let path = Arc::new(file.file.object_meta.location.clone());
         let has = |arrays: &[Option<ArrayRef>], at: usize| matches!(arrays.get(at), Some(Some(_)));
-        let (mut cached, mut missing) = (Vec::new(), Vec::new());
+        let mut cached = Vec::new();
+        let mut missing = Vec::new();
         for (at, column) in columns.positions.iter().copied().enumerate() {
             let id =
                 ChunkId { file: Arc::clone(&path), content: Content::Values { group, column } };
@@ -113,7 +114,8 @@ impl Batches {
     pub async fn read(&mut self, batch: usize) -> DfResult<RecordBatch> {
         // A cached batch involves no I/O, so a long scan would not notice its cancellation.
         tokio::task::coop::consume_budget().await;
-        let (file, rows) = (&self.file, self.file.range(self.group, batch).len());
+        let file = &self.file;
+        let rows = self.file.range(self.group, batch).len();
         let mut arrays: Vec<Option<ArrayRef>> =
             self.cached.iter_mut().map(|arrays| arrays.get_mut(batch)?.take()).collect();
         match self.decoder.as_mut().filter(|_| arrays.iter().any(Option::is_none)) {
@@ -132,7 +134,8 @@ impl Batches {
             }
         }
         let options = RecordBatchOptions::new().with_row_count(Some(rows));
-        let (schema, arrays) = (Arc::clone(&self.schema), arrays.into_iter().flatten().collect());
+        let schema = Arc::clone(&self.schema);
+        let arrays = arrays.into_iter().flatten().collect();
         Ok(RecordBatch::try_new_with_options(schema, arrays, &options)?)
     }
 }

@@ -115,7 +115,8 @@ impl FileScan {
     /// Returns the rows that pass the filter.
     async fn matching(&self, group: usize, parts: Vec<Part>) -> DfResult<Vec<Part>> {
         let Some((terms, columns)) = &self.filter else { return Ok(parts) };
-        let (mut batches, mut found) = (self.open(group, columns, &parts)?, Vec::new());
+        let mut batches = self.open(group, columns, &parts)?;
+        let mut found = Vec::new();
         for part in parts {
             let rows = batches.read(part.batch).await?;
             found.extend(part.narrow(terms, &rows)?);
