@@ -64,8 +64,9 @@ fn fold(problem: &mut Problem, feeds: &[Feed], mut limit: usize) -> HashMap<Unit
         };
         if follows {
             let is_pinned = shard.is_pinned || follower.is_pinned;
+            let load = shard.load + follower.load;
             units[s].at = shard.at.or(follower.at);
-            units[s].load = shard.load + follower.load;
+            units[s].load = load;
             units[s].is_pinned = is_pinned;
             followers.insert(feed.follower, feed.shard);
         }

@@ -69,7 +69,7 @@ fn sentences(text: &str, max_chars: usize) -> Vec<Range<usize>> {
         has_ended |= matches!(c, '\n' | '。' | '！' | '？')
             || c.is_whitespace() && matches!(previous, '.' | '!' | '?');
         previous = c;
-        chars = chars + 1;
+        chars += 1;
     }
     all.push(start..text.len());
     all
@@ -151,8 +151,8 @@ impl<'a> Excerpts<'a> {
             if !after && !before {
                 break;
             }
-            first = first - usize::from(before);
-            last = last + usize::from(after);
+            first -= usize::from(before);
+            last += usize::from(after);
         }
         excerpt(places[first].start..places[last].end)
     }

@@ -60,8 +60,8 @@ async fn scorer(
     for index in indexes {
         let counted = words_of(index.as_ref())?.bm25_stats_for_terms(&terms, None).await;
         let (own_length, own_chunks, own_with) = counted.map_err(&to_error)?;
-        length = length + own_length;
-        chunks = chunks + own_chunks;
+        length += own_length;
+        chunks += own_chunks;
         with.iter_mut().zip(own_with).for_each(|(all, own)| *all += own);
     }
     let with: HashMap<String, usize> = terms.into_iter().zip(with).collect();

@@ -105,8 +105,8 @@ fn combine(mut files: Vec<Small>) -> Option<CompactionPlan> {
     let mut bytes = 0;
     let mut rows = 0;
     let within = files.iter().take(smallest(&sizes).min(MAX_INPUTS)).take_while(|file| {
-        bytes = bytes + file.bytes;
-        rows = rows + file.rows;
+        bytes += file.bytes;
+        rows += file.rows;
         bytes <= MAX_BYTES && rows <= MAX_ROWS
     });
     let inputs: Vec<FileId> = within.map(|file| file.id).collect();

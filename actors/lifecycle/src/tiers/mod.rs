@@ -121,8 +121,8 @@ pub async fn run(pass: &Pass) -> Result<(u64, u64)> {
             for (placement, outcome) in some.iter().zip(outcomes) {
                 match outcome {
                     Ok(Some(class)) => {
-                        count = count + 1;
-                        bytes = bytes + placement.file.size;
+                        count += 1;
+                        bytes += placement.file.size;
                         moved.push((placement.file.id, class));
                     }
                     Ok(None) => {}

@@ -138,7 +138,7 @@ impl Digests {
             if is_live(row) && self.shards.contains(&shards.value(row)) {
                 let key = Recopy::hash(keys.value(row));
                 let (count, sum) = &mut self.ranges[usize::from(Recopy::range(key))][side];
-                *count = *count + 1;
+                *count += 1;
                 *sum = sum.wrapping_add(content);
                 self.push(key, content as u64, side)?;
             }
@@ -166,7 +166,7 @@ impl Digests {
             let mut sides = [(0_u64, 0_u64); 3];
             while let Some(digest) = next.filter(|digest| digest >> 64 == key) {
                 let (count, sum) = &mut sides[digest as usize & 3];
-                *count = *count + 1;
+                *count += 1;
                 *sum = sum.wrapping_add(digest as u64 >> 2);
                 next = sorted.pop().map_err(failed)?;
             }

@@ -59,7 +59,7 @@ impl Rule {
                 return Some((self.next(now)?, missed));
             }
             at = self.next(at)?;
-            missed = missed + 1;
+            missed += 1;
         }
         Some((at, missed))
     }
@@ -213,7 +213,7 @@ mod tests {
             let mut passed = 0;
             while rule.next(at).unwrap() <= now {
                 at = rule.next(at).unwrap();
-                passed = passed + 1;
+                passed += 1;
             }
             prop_assert_eq!((missed, next), (passed, rule.next(at).unwrap()));
         }

@@ -159,7 +159,7 @@ impl Deliveries {
     fn add_export(&mut self, own: &Arrival, offsets: Range<u64>, followed: Option<&FollowedPack>) {
         if own.is_new {
             self.export = self.next;
-            self.next = self.next + 1;
+            self.next += 1;
         }
         let part = Delivery {
             shard: self.shard,

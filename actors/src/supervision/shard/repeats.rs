@@ -373,7 +373,7 @@ impl Repeats {
         let is_due = self.reports < MAX_REPORTS
             || self.reported_at.is_none_or(|at| now >= at + REPORT_EVERY);
         if is_due {
-            self.reports = self.reports + 1;
+            self.reports += 1;
             self.reported_at = Some(now);
         }
         is_due

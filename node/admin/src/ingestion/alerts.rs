@@ -298,7 +298,8 @@ mod tests {
         };
         raise("before", Some(connector), None).await;
         let started = catalog.view().store().clock().unwrap().0 + 1;
-        let (run, other) = (run(tenant, connector, started), run(tenant, connector, started));
+        let other = run(tenant, connector, started);
+        let run = run(tenant, connector, started);
         raise("of_the_run", Some(connector), Some(run.id)).await;
         raise("of_another_run", Some(ConnectorId::generate()), Some(other.id)).await;
         raise("of_the_connector", Some(connector), None).await;

@@ -223,7 +223,8 @@ mod tests {
             drop(store);
             fs::read_to_string(&marker).unwrap()
         };
-        let (first, _) = (write(1), write(2));
+        let first = write(1);
+        write(2);
         let old = {
             let tree = Database::open(dir.path(), 0, 1 << 20).unwrap();
             marker_1(&tree, None).unwrap()

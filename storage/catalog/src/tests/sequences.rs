@@ -60,7 +60,7 @@ fn a_range_ends_where_single_steps_end() {
                 for count in 1..30 {
                     if let Some(value) = rule.next(stepped) {
                         stepped = SequencePosition { value, is_called: true };
-                        steps = steps + 1;
+                        steps += 1;
                     }
                     let mut moved = start;
                     let range = rule.take(&mut moved, count);

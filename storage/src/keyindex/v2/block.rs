@@ -80,8 +80,8 @@ pub(super) fn encode(entries: &[Pending], out: &mut Vec<u8>) {
             filled += usize::from(*width);
             if filled >= 64 {
                 out.extend_from_slice(&(bits as u64).to_le_bytes());
-                bits = bits >> 64;
-                filled = filled - 64;
+                bits >>= 64;
+                filled -= 64;
             }
         }
     }

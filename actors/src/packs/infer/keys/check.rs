@@ -296,7 +296,7 @@ impl KeyCheck {
     /// Ends the current file.
     pub fn end_file(&mut self) {
         self.end_record();
-        self.key.file = self.key.file + 1;
+        self.key.file += 1;
         self.in_file = 0;
     }
 

@@ -213,7 +213,8 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
     }
     found.notices.iter().chain(&found.unreadable).for_each(|notice| ctx.out.remark(notice));
     let (ctx, is_new) = local::ready(ctx).await?;
-    let (ctx, admin) = (&ctx, ctx.admin().await?);
+    let ctx = &ctx;
+    let admin = ctx.admin().await?;
     let model = match args.model.as_ref().filter(|_| !args.dry_run) {
         Some(model) => Box::pin(model::ensure(ctx, model)).await?,
         None => String::new(),

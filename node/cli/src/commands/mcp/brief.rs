@@ -174,7 +174,7 @@ fn cut_lists(answer: &mut Value) -> Vec<String> {
         let Some(at) = longer.max_by_key(|at| sizes[*at]) else { break };
         let freed =
             answer[LISTS[at]].as_array_mut().and_then(Vec::pop).map_or(0, |last| size(&last) + 1);
-        sizes[at] = sizes[at] - freed;
+        sizes[at] -= freed;
         excess = excess.saturating_sub(freed);
     }
     let cut = LISTS.into_iter().zip(lengths).filter(|(name, all)| length(&answer[name]) < *all);

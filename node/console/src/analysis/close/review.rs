@@ -36,7 +36,8 @@ fn request(cx: &Context, month: &str, again: bool) -> pb::CloseMonthRequest {
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
-    let (cx, month) = (&cx, cx.param("month"));
+    let cx = &cx;
+    let month = cx.param("month");
     let title = name_of(month)?;
     let again = closings(cx, "").await?.iter().any(|closing| closing.month == month);
     let dry_run = pb::CloseMonthRequest { dry_run: true, ..request(cx, month, again) };

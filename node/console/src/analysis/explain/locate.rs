@@ -61,7 +61,7 @@ async fn find(mut query: Query, [exact, rounded]: [u64; 2]) -> Result<Option<Rec
             }
             if found[1] == rounded {
                 similar = Some(batch.slice(at, 1));
-                candidates = candidates + 1;
+                candidates += 1;
             }
         }
     }

@@ -166,6 +166,6 @@ async fn append(cx: &Context, params: &Params, block: &Block) -> Result<pb::Repo
             return Err(error);
         }
         old = latest;
-        attempt = attempt + 1;
+        attempt += 1;
     }
 }

@@ -62,7 +62,9 @@ fn shaped(old: &Block, show: Show) -> Block {
     if show == old.show {
         return new;
     }
-    (new.trend, new.totals, new.width) = (String::new(), Vec::new(), None);
+    new.trend = String::new();
+    new.totals = Vec::new();
+    new.width = None;
     new.is_stacked = false;
     let has_trend = matches!(old.by.as_slice(), [only] if is_period(only));
     // A figure draws its own trend, which is the same question over time.

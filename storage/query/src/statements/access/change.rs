@@ -152,7 +152,7 @@ pub(crate) fn qualify_access(
 }
 
 fn resolve_address(scope: &Scope, written: &ViewName) -> Result<Address, Error> {
-    let (scope, (schema, name)) = (scope, written.split(&scope.slug)?);
+    let (schema, name) = written.split(&scope.slug)?;
     let schema = match schema.filter(|schema| *schema != "public").or(scope.listed_schema_of(name)?)
     {
         Some(schema) => schema,

@@ -252,8 +252,8 @@ async fn verify(
         let Some(lost) = rows.deleted(&Vec::from_iter(used)).boxed().await? else {
             return require_parents(&planner, reference, &whole, None).await;
         };
-        let (mut planner, all) =
-            (planner.clone(), Rows::of(&planner.scope, &rows.host, child, own)?);
+        let all = Rows::of(&planner.scope, &rows.host, child, own)?;
+        let mut planner = planner.clone();
         let near = all.referenced_by(&lost, &[(columns, referenced)])?;
         let from = queries::show_as(&mut planner, "referencing", own.with_rows(near))?;
         let kept = rows.sharing_keys(&lost, std::slice::from_ref(referenced))?;

@@ -39,8 +39,9 @@ pub(crate) async fn captured_view(
     after: &Planner,
     relations: &[String],
 ) -> Result<Option<String>, Error> {
-    let (old, new, mut keys) =
-        (planner.scope.saved_views()?, after.scope.saved_views()?, BTreeSet::new());
+    let old = planner.scope.saved_views()?;
+    let new = after.scope.saved_views()?;
+    let mut keys = BTreeSet::new();
     for (schema, name) in relations.iter().filter_map(|read| read.split_once('.')) {
         let key = key(Some(schema), base(name));
         let sources = new.sources(&key);

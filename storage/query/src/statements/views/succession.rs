@@ -53,7 +53,9 @@ pub(crate) fn name_changes(
     change: &ViewChange,
     tables: &Inputs,
 ) -> Result<Vec<NameChange>, Error> {
-    let (old, new, mut all) = (scope.saved_views()?, &change.views, Vec::new());
+    let old = scope.saved_views()?;
+    let new = &change.views;
+    let mut all = Vec::new();
     let is_in = |views: &Views, key: &String, view: &SavedRelation| {
         views.all.get(key).is_some_and(|other| other.address(key) == view.address(key))
     };

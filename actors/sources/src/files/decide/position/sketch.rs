@@ -66,7 +66,7 @@ impl Sketch {
         for at in key.places(self.0.len()) {
             let cell = &mut self.0[at];
             cell.count = cell.count.wrapping_add(by);
-            cell.keys = cell.keys ^ key.0;
+            cell.keys ^= key.0;
         }
     }
 

@@ -56,7 +56,7 @@ fn pretty_size(bytes: i64) -> String {
     let mut unit = "kB";
     for larger in ["MB", "GB", "TB", "PB"] {
         if halves.abs() >= 20 * 1_024 - 1 {
-            halves = halves / 1_024;
+            halves /= 1_024;
             unit = larger;
         }
     }

@@ -68,7 +68,8 @@ impl Standard {
 
     /// Returns a valid value in the form that `pg_settings` shows.
     pub(crate) fn parse(&self, value: &str) -> Option<String> {
-        let (value, lower) = (value.trim(), value.trim().to_lowercase());
+        let value = value.trim();
+        let lower = value.to_lowercase();
         match self.kind {
             "string" => Some(value.to_owned()),
             "bool" => switch(&lower).map(str::to_owned),

@@ -75,7 +75,7 @@ pub fn survey(content: impl BufRead) -> Result<Vec<Survey>, FileError> {
         match element.name().as_ref() {
             "table:table" => {
                 sheets.push(Survey::default());
-                earlier = earlier + area;
+                earlier += area;
                 area = 0;
                 width = 0;
                 rows = 0..0;
