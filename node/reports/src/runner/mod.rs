@@ -17,6 +17,11 @@ use crate::closed::ClosedMonths;
 use crate::reader::Reader;
 use crate::rows::Rows;
 
+/// The time for all queries of a page.
+const PAGE_TIME: Duration = Duration::from_secs(100);
+/// The time for all queries of a report's rows.
+const DOWNLOAD_TIME: Duration = Duration::from_secs(540);
+
 /// The bytes of the rows that one query holds in memory.
 const MAX_BYTES: usize = 16 << 20;
 
@@ -36,7 +41,7 @@ pub enum Purpose {
 impl Purpose {
     /// Returns the time for all blocks of a report.
     fn time(self) -> Duration {
-        Duration::from_secs(if self == Self::Rows { 540 } else { 100 })
+        if self == Self::Rows { DOWNLOAD_TIME } else { PAGE_TIME }
     }
 }
 

@@ -11,8 +11,8 @@ Tenants:
     Runs per tenant, excluding archived runs: '<"runs", max_count: ?,>'
   storage/query/src/statements/access/change.rs:
     Groups, grants and row policies of a tenant: <MAX_RULES_BYTES|bytes>
-  node/console/src/analysis/download.rs:
-    Excel download: <MAX_SHEET_CELLS> cells and <MAX_SHEET_BYTES|bytes>
+  node/reports/src/workbook/mod.rs:
+    Excel download: <MAX_SHEET_CELLS> cells and <MAX_SHEET_MIB> MiB
   node/admin/src/configuration/fleet/mod.rs:
     Tenants in a fleet file: <MAX_TENANTS>
     Configuration directory: <MAX_DIRECTORY_BYTES|bytes>
@@ -379,8 +379,9 @@ Reports:
     "`limit` of a block": <MAX_LIMIT>
   storage/metrics/src/report/packs.rs:
     Reports per pack: <MAX_REPORTS>
-  node/console/src/analysis/report/run.rs:
+  node/reports/src/runner/mod.rs:
     Time for all queries of a console page: <PAGE_TIME|seconds>
+    Time for all queries of a downloaded report: <DOWNLOAD_TIME|seconds>
   storage/catalog/src/records/bookmark.rs:
     Saved questions and reports per user: <MAX_PER_USER>
   node/admin/src/tenancy/bookmarks.rs:
