@@ -17,13 +17,16 @@ These kinds appear in `lakewright quality alerts`, `system.alerts` and webhook d
 # Kinds are plain strings that often reach the constructor through a variable, so the search covers
 # the entire file. A kind without an underscore is found only where it is passed directly.
 RAISES = (
-    r"Alert::new\(|(?:SourceNotice|Finding) \{|::Bad\(|\.not(?:e|ice)\("
+    r"Alert::new\(|SourceNotice::new\(|(?:SourceNotice|Finding) \{|::Bad\(|\.not(?:e|ice)\("
     r"|report::lines|const CONDITIONS|Option<Finding>"
 )
 CLI_NOTICE = r"ctx\.out\s*\.not(?:e|ice)\("
 SNAKE_CASE = r'"([a-z]+(?:_[a-z]+)+)"'
 CONSTANT = r'/// (?:Alert kind:|The notice kind) .*\npub const \w+: &str = "(\w+)"'
-DIRECT = r'(?:Alert::new\([^,]+,|\{\s+kind:|(?:::Bad|\bnote|\bnotice|= &\[\s*)\()\s*"([a-z]+)"'
+DIRECT = (
+    r"(?:Alert::new\([^,]+,|\{\s+kind:|(?:::Bad|Notice::new|\bnote|\bnotice|= &\[\s*)\()"
+    r'\s*"([a-z]+)"'
+)
 
 
 def kinds(source: str) -> set[str]:
