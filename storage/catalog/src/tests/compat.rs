@@ -52,6 +52,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v026", 27),
     ("v027", 27),
     ("v028", 27),
+    ("v029", 27),
 ];
 
 fn dir(version: &str) -> PathBuf {
