@@ -57,7 +57,8 @@ const NOT_CONFIGURATION: &[(&str, &str)] = &[
         "they are the progress of work",
         "shards source_shards open_runs stream_reads shards_read run_profiles stream_states queue \
          rebuild_stages checked_months open_operations suspect_inputs conditions lineage_queues lineage_events \
-         publications audit_tallies access_tallies configuration_locks applied_resources loading_tables load_spans",
+         publications audit_tallies access_tallies configuration_locks applied_resources loading_tables load_spans \
+         mail_requests",
     ),
     (
         "they are history",

@@ -201,6 +201,7 @@ fn the_permission_table() {
         ReadQuality       . x x x . .
         ReadAlerts        x x x x . .
         ManageWebhooks    x x . . . .
+        ManageMail        x . . . . .
         ReplayDeadLetters . . x . . .
         IngestData        . x . . . .
         ReadLineage       . x x x . .
