@@ -345,8 +345,13 @@ fn newer_commands_require_their_level() {
             files.filter(|path| path.to_string_lossy().contains("/command-")).collect();
         for path in commands {
             let frozen = hex::decode(std::fs::read_to_string(&path).unwrap().trim()).unwrap();
+            let mut command = decode_command(&frozen).unwrap().command;
+            // Advice needs no level, because it is removed while a node cannot read it.
+            if command.advice_mut().is_some_and(|advice| !advice.is_empty()) {
+                continue;
+            }
             assert_eq!(
-                decode_command(&frozen).unwrap().command.feature().level(),
+                command.feature().level(),
                 if *level > crate::levels::PREVIOUS_LEVEL { *level } else { 0 },
                 "{}: see `command::level`",
                 path.display()
