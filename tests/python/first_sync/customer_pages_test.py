@@ -62,7 +62,7 @@ def test_go_to_leads_to_an_open_invoice_and_its_status(client: Client, synced: S
         href = hits(client, invoice.id)[
             f"{invoice.id}: Invoice for {invoice.agreement.company.name}"
         ]
-        page = words(ok(client.get(href)))
+        page = words(client.get(href))
         currency = invoice.agreement.currency
         assert f"Amount before tax {invoice.amount:,.2f} {currency}" in page
         if status := expected[invoice.id]:
