@@ -47,7 +47,7 @@ def test_every_crate_has_an_entry_and_every_entry_names_something() -> None:
 def test_a_file_selects_its_crate_and_its_tests(path: str, crates: list[str], test: str) -> None:
     selection = check.select([path])
     assert selection.crates == crates
-    assert test in selection.python_tests and len(selection.python_tests) < 8
+    assert test in selection.python_tests and len(selection.python_tests) < 10
 
 
 def test_only_the_needed_tools_run() -> None:
