@@ -65,6 +65,10 @@ struct Budget<'a> {
     listed: BTreeSet<Listed>,
 }
 
+#[derive(Template)]
+#[template(path = "ingestion/no_budget.html")]
+struct NoBudget;
+
 fn has_months(metric: &Measure) -> bool {
     metric.dimensions.iter().any(|name| name == "month")
 }
@@ -202,6 +206,9 @@ async fn listed(cx: &Context, outlines: &[Outline]) -> Result<BTreeSet<Listed>> 
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let outlines = outlines(&cx).await?;
+    if plannable(&outlines).is_empty() {
+        return cx.render(view::page("close", "Budget"), &NoBudget);
+    }
     let selection = Selection::of(&cx, &outlines)?;
     let ask = &selection.ask;
     let label = |name: &str| ask.outline.field(name).label;
