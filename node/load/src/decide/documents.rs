@@ -36,8 +36,10 @@ impl Job<'_> {
             let begun = Instant::now();
             match collection.record(key, document, encoding) {
                 Ok(record) => writeln!(out, "{record}").map_err(write_error)?,
-                Err(detail) => {
-                    self.client.notice(format!("skipped {key}: {detail}")).await;
+                Err(reason) => {
+                    let detail = reason.problem();
+                    let notice = reason.within(|text| format!("skipped {key}: {text}"));
+                    self.client.notice(notice).await;
                     skipped.push(LoadRejection { location: key.clone(), detail });
                 }
             }

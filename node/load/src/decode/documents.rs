@@ -10,7 +10,7 @@ use encoding_rs::Encoding;
 use lakewright_actors::packs::infer::stored::Files;
 use lakewright_actors::packs::infer::table_name;
 use lakewright_api::admin::LoadOptions;
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Message, Step};
 use lakewright_sources::document;
 use serde_json::Value;
 
@@ -68,9 +68,9 @@ impl Collection {
         key: &str,
         local: &LocalFile,
         recorded: Option<&str>,
-    ) -> Result<Value, String> {
+    ) -> Result<Value, Message> {
         if let Some(why) = given(&local.origin.unreadable) {
-            return Err(why.to_owned());
+            return Err(why.into());
         }
         let file = local.path.as_deref().ok_or("a URL is not a document")?;
         let path = local.origin.name.as_str();
@@ -78,7 +78,8 @@ impl Collection {
             return Err(format!(
                 "the document exceeds the limit of {} MiB",
                 document::MAX_BYTES >> 20
-            ));
+            )
+            .into());
         }
         let bytes = std::fs::read(file).map_err(|e| e.to_string())?;
         let recorded = recorded.and_then(|label| Encoding::for_label(label.as_bytes()));
@@ -87,7 +88,8 @@ impl Collection {
         }
         let fields = match document::fields(path, &bytes, self.encoding.or(recorded)) {
             Err(e @ document::DocumentError::Encoding(_)) => {
-                return Err(format!("{e}; choose the file's encoding"));
+                let problem = format!("{e}; name the file's encoding");
+                return Err(problem.advise(" with {}", [Step::ChooseEncoding]));
             }
             fields => fields.map_err(|e| e.to_string())?,
         };
