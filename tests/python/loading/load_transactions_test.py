@@ -55,7 +55,7 @@ def test_a_replacement_infers_again_but_keeps_edits(loader: Loader) -> None:
         "id,n,code,junk,updated_at / a,ask,1,x,2026-05-01 10:00:00 / b,1,1,x,2026-05-01 10:00:00",
     )
     pack = loader.node.cli("pack", "show", "lots", as_json=False).stdout
-    loader.write("pack/entities.yaml", pack.replace("int64", "decimal(30,2)"))
+    loader.write("pack/entities.yaml", pack.replace("int64", "'decimal(30,2)'"))
     loader.node.cli("pack", "load", str(loader.directory / "pack"), "--pin")
     for n in (2, 3):
         summary = loader.load("lots.csv", f"id,n,code / b,{n},7", "--replace")
