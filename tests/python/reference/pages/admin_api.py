@@ -57,6 +57,8 @@ def link_types(text: str) -> str:
 
 def parse(text: str) -> list[Definition]:
     definitions: list[Definition] = []
+    # The definitions whose closing brace is still to come, innermost last.
+    unclosed: list[Definition] = []
     comment = oneof = ""
     for line in map(str.strip, text.splitlines()):
         if line.startswith("//"):
@@ -64,22 +66,24 @@ def parse(text: str) -> list[Definition]:
             continue
         if found := re.fullmatch(r"(service|message|enum) (\w+) \{\}?", line):
             definitions.append(Definition(found[1], found[2], comment))
+            if line.endswith("{"):
+                unclosed.append(definitions[-1])
         elif found := re.fullmatch(CALL, line):
             name, *types, is_read = found.groups()
             comment += " Read-only." if is_read else ""
-            definitions[-1].members.append(Member(name, list(map(link_types, types)), comment))
+            unclosed[-1].members.append(Member(name, list(map(link_types, types)), comment))
         elif found := re.fullmatch(r"(.+) (\w+) = \d+;", line):
-            definitions[-1].members.append(
-                Member(found[2], [link_types(found[1]) + oneof], comment)
-            )
+            unclosed[-1].members.append(Member(found[2], [link_types(found[1]) + oneof], comment))
         elif found := re.fullmatch(r"(\w+) = \d+;", line):
-            definitions[-1].members.append(Member(found[1], [], comment))
+            unclosed[-1].members.append(Member(found[1], [], comment))
         elif found := re.fullmatch(r"oneof (\w+) \{", line):
             oneof = f", oneof `{found[1]}`"
             if comment:
-                definitions[-1].comment += f" `{found[1]}`:{comment}"
-        elif line == "}":
+                unclosed[-1].comment += f" `{found[1]}`:{comment}"
+        elif line == "}" and oneof:
             oneof = ""
+        elif line == "}":
+            unclosed.pop()
         elif line and not line.startswith(("syntax ", "package ", "import ", "reserved ")):
             raise ValueError(f"{SOURCE}: cannot parse `{line}`")
         comment = ""
