@@ -135,7 +135,7 @@ def test_faulty_responses_sign_nobody_in(site: Site, mock: MockProvider) -> None
         ({"alg": "HS256"}, "InvalidKeyFormat"),
         ({"nonce": None}, "another sign-in"),
         ({"email_verified": False}, "not verified"),
-        ({"email_verified": None}, "--trust-email"),
+        ({"email_verified": None}, "lacks the claim email_verified"),
         ({"_claim_names": {"groups": "elsewhere"}}, "only refers to"),
     ]:
         assert cause in client.get(begin(client, "faulty", mock, **claims)).text
