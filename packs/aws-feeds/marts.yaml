@@ -168,7 +168,6 @@ marts:
     days: latest
     requires: [billing_event]
     checks: [billing_ledger]
-    notice: "some billing events contradict each other"
     debounce_seconds: 0
     columns:
       rule: "the violated rule"

@@ -162,7 +162,6 @@ marts:
     grain: [agreement_id, currency]
     requires: [billing_event]
     checks: [fee_differences]
-    notice: "AWS has charged some agreements a higher fee than their rate"
 
   - name: listing_fee_rates
     description: "AWS's published listing fees, and those that the seller has loaded"
