@@ -1,5 +1,6 @@
 """Three nodes are one system: any of them answers, work spreads, and what one did goes on elsewhere when it dies."""
 import json, re, shutil, signal, threading, time
+from pathlib import Path
 
 import pytest
 
@@ -129,6 +130,17 @@ def test_a_cluster_grows_drains_and_shrinks(cluster):
     two.cli("table", "compact", "silver.partner_central_opportunity", "--tenant", "acme")
 
 
+def pack_of_the_previous_release(directory: Path) -> Path:
+    """Writes the pack without the tables that people fill by hand, whose keys 1.1 cannot read."""
+    text = (INGEST_PACK / "entities.yaml").read_text()
+    for entity in re.findall(r"^  - name: .*\n(?:    .*\n)*", text, re.M):
+        if "loose_names:" in entity:
+            text = text.replace(entity, "")
+    directory.mkdir()
+    (directory / "entities.yaml").write_text(text)
+    return directory
+
+
 def test_a_rolling_upgrade_under_load(tmp_path):
     """The old version is the same program, which registers the level of the previous release."""
     cluster = Cluster(tmp_path, settings=FAST)
@@ -137,7 +149,7 @@ def test_a_rolling_upgrade_under_load(tmp_path):
         for node in cluster.nodes:
             node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "26"}
         cluster.start()
-        cluster.setup(pack=INGEST_PACK, shards=3, poll_ms=100)
+        cluster.setup(pack=pack_of_the_previous_release(tmp_path / "pack"), shards=3, poll_ms=100)
         one = cluster.nodes[0]
         run = run_id(one.cli("run", "start", "--tenant", "acme", "opps", "--mode", "streaming").stdout)
         truth_file = cluster.dir / "truth.ndjson"
