@@ -52,6 +52,9 @@ impl Command {
             }
             Self::Fleet(..) => Feature::Version2,
             Self::Mail(..) => Feature::Version2,
+            Self::Site(SiteCommand::Resume(crate::records::Integration::Mail(_))) => {
+                Feature::Version2
+            }
             Self::CreateUser(user) => of_roles(&user.roles),
             Self::UpdateUser { roles: Some(roles), .. } => of_roles(roles),
             Self::Identity(IdentityCommand::SetProvider(_, provider, _)) => {
