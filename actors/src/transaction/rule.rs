@@ -96,7 +96,7 @@ pub(super) fn refuse_skipped(
     let Some(policy) = policy_of(services, table)? else { return Ok(()) };
     let may_double =
         matches!(policy.rule, Rule::Replace(_)) || !policy.is_keyed && !policy.is_confirmed;
-    // The log does not tell a skip from the first undo of another file of the same run.
+    // The log does not distinguish a skip from the first undo of another file in the same run.
     let is_first_decision = logged.number == logged.reversed;
     if !may_double || !is_first_decision {
         return Ok(());

@@ -1,4 +1,4 @@
-//! What a node tells about itself.
+//! Static information about this node.
 
 use std::collections::BTreeMap;
 

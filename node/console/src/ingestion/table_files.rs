@@ -51,7 +51,7 @@ pub(super) fn replace_page(table: &str, file: &pb::TableFile) -> String {
     url("/load", &[("table", table), ("replace", file.id.as_str())])
 }
 
-/// Tells a file from others of its name, in plain text because the options of a list take no markup.
+/// Distinguishes files with the same name. The text is plain, because list options allow no markup.
 pub(super) fn describe(file: &pb::TableFile) -> String {
     let arrived = file.arrived_at.and_then(|at| DateTime::from_timestamp(at.seconds, 0));
     let records = fmt::plural(file.records, "record");

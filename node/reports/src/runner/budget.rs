@@ -70,7 +70,7 @@ fn select(ask: &Bound, cells: Vec<Cell>, notices: &mut Vec<String>) -> Vec<Cell>
     }
     let mut cells = cells;
     let Some(first) = dimensions.first() else {
-        // The total of a month precedes its parts, of which those of one dimension stand in for it.
+        // A month's total takes precedence. Without one, the parts of one dimension are used.
         let mut levels = BTreeMap::new();
         let has_parts = ask.metrics[0].aggregate == "sum";
         cells.retain(|cell| {

@@ -1,7 +1,7 @@
 //! Decides the masks of the values that closings have stored.
 //!
-//! `system.closed_rows` has each locked row as one JSON value, its *content*, so lineage cannot tell
-//! from which column a value was copied. A mart that selects the content is a *reader*. Only the
+//! `system.closed_rows` has each locked row as one JSON value, its *content*, so lineage cannot
+//! determine a value's source column. A mart that selects the content is a *reader*. Only the
 //! locked mart itself puts a stored value back beside its live counterpart, whose masks then apply.
 //! Any other column that is computed from the content has an unknown origin.
 

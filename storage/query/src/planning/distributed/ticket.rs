@@ -1,4 +1,4 @@
-//! What the nodes of a distributed query tell each other about it.
+//! The description of a distributed query that its nodes exchange.
 
 use std::sync::Arc;
 use std::time::Duration;
