@@ -249,7 +249,7 @@ fn views_format_enums_and_timestamps() {
         }],
         ..Default::default()
     };
-    let v = crate::output::views::run(&run);
+    let v = crate::output::derived::json(&run);
     assert_eq!((v["status"].as_str(), v["mode"].as_str()), (Some("settling"), Some("batch")));
     assert_eq!(
         (v["started_at"].as_str(), v["ended_at"].is_null()),

@@ -12,7 +12,7 @@ use serde_json::json;
 
 use crate::Context;
 use crate::client::explain;
-use crate::output::{Format, views};
+use crate::output::{Format, derived};
 
 const NO_EFFECT: &str = "nobody gains or loses access";
 
@@ -97,7 +97,7 @@ async fn show(ctx: &Context, user: Option<String>) -> Result<(), Error> {
     let tenant = ctx.tenant();
     let request = GetUserAccessRequest { tenant, user: user.unwrap_or_default(), all: false };
     let found = admin.get_user_access(request).await.map_err(|s| explain(&s))?.into_inner();
-    let user = views::user(&found.user.unwrap_or_default());
+    let user = derived::json(&found.user.unwrap_or_default());
     let mut head = json!({
         "email": user["email"], "status": user["status"], "roles": user["roles"],
         "groups": found.groups, "privileges": found.privileges,
@@ -107,12 +107,7 @@ async fn show(ctx: &Context, user: Option<String>) -> Result<(), Error> {
         ctx.out.line(if found.tables.is_empty() { "The user cannot query." } else { "" })?;
         return found.tables.iter().flat_map(lines).try_for_each(|line| ctx.out.line(&line));
     }
-    let rows = Vec::from_iter(found.tables.into_iter().map(|t| {
-        json!({
-            "table": t.table, "readable": t.readable, "reason": t.reason,
-            "masked": BTreeMap::from_iter(t.masked), "policies": t.policies,
-        })
-    }));
+    let rows = derived::rows(&found.tables);
     if ctx.out.format() == Format::Json {
         head["tables"] = json!(rows);
         return ctx.out.json(&head);

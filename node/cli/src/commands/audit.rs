@@ -9,8 +9,7 @@ use crate::Context;
 use crate::client::args::LogLimitArgs;
 use crate::client::suggestions::{What, explain_with_suggestions};
 use crate::client::{explain, pages};
-use crate::output::Format;
-use crate::output::views;
+use crate::output::{Format, derived};
 
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
@@ -25,7 +24,7 @@ pub(crate) struct ListArgs {
 pub(crate) async fn status(ctx: &Context) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let node = admin.get_node(GetNodeRequest {}).await.map_err(|s| explain(&s))?.into_inner();
-    let mut shown = views::node(&node);
+    let mut shown = derived::json(&node);
     if ctx.out.format() != Format::Table {
         return ctx.out.one(&shown);
     }
@@ -61,7 +60,7 @@ pub(crate) async fn list(ctx: &Context, args: ListArgs) -> Result<(), Error> {
         entries
     ) {
         Ok(found) => {
-            let rows: Vec<_> = found.iter().map(views::audit).collect();
+            let rows = derived::rows(&found);
             ctx.out.list(
                 &rows,
                 &[

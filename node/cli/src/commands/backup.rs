@@ -25,8 +25,7 @@ use sha2::{Digest as _, Sha256};
 use crate::Context;
 use crate::client::args::ConfigArgs;
 use crate::client::explain;
-use crate::output::views;
-use crate::output::{Column, bytes};
+use crate::output::{Column, bytes, derived, views};
 
 const COLUMNS: [Column<'static>; 6] = [
     ("ID", "id"),
@@ -120,7 +119,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                     created.version,
                     bytes(created.size)
                 ),
-                &backup_json(&created),
+                &derived::json(&created),
             )
         }
         Cmd::Create { to: Some(file), offline: true, config } => {
@@ -175,15 +174,7 @@ async fn verify(ctx: &Context, read_all: bool) -> Result<(), Error> {
     let result = stream.map_err(|s| explain(&s))?.into_inner().message().await;
     let stopped = || Error::new(ErrorCode::Unavailable, "the node stopped during the verification");
     let result = result.map_err(|s| explain(&s))?.ok_or_else(stopped)?;
-    let value = json!({
-        "backup": result.backup.as_ref().map(backup_json),
-        "version": result.version,
-        "catalog_time": views::time(&result.catalog_time),
-        "differences": result.differences,
-        "missing_objects": result.missing_objects,
-        "damaged_objects": result.damaged_objects,
-        "unread_objects": result.unread_objects,
-    });
+    let value = derived::json(&result);
     if result.unread_objects > 0 {
         let count = result.unread_objects;
         ctx.out.remark(&format!("only the sizes of {count} old or cold files were checked"));
@@ -201,16 +192,8 @@ fn list(ctx: &Context, backups: &[api::Backup], unreadable: Vec<String>) -> Resu
     for backup in unreadable {
         ctx.out.remark(&format!("damaged: {backup}"));
     }
-    let rows: Vec<_> = backups.iter().map(backup_json).collect();
+    let rows = derived::rows(backups);
     ctx.out.list(&rows, &COLUMNS, "no backups; create one with `lakewright backup create`")
-}
-
-fn backup_json(b: &api::Backup) -> Value {
-    json!({
-        "id": b.id, "cluster_id": b.cluster_id, "incarnation": b.incarnation, "version": b.version, "log_index": b.log_index,
-        "catalog_time": views::time(&b.catalog_time), "created_at": views::time(&b.created_at), "size": b.size,
-        "sha256": views::text(&b.sha256), "lakewright": b.lakewright, "key_fingerprint": b.key_fingerprint,
-    })
 }
 
 fn write_error(file: &Path) -> impl Fn(io::Error) -> Error + use<'_> {
@@ -259,7 +242,7 @@ async fn save(ctx: &Context, config: &Config, file: &Path) -> Result<(), Error> 
             "skipped the last {left_out} log entries because they may not have been replicated"
         ));
     }
-    let mut value = backup_json(&created);
+    let mut value = derived::json(&created);
     value["file"] = file.display().to_string().into();
     value["left_out"] = left_out.into();
     let summary = format!(
@@ -305,7 +288,7 @@ async fn export(ctx: &Context, file: &Path) -> Result<(), Error> {
     out.sync_all().map_err(failed)?;
     finish(&draft, file)?;
     let created = api::Backup { size, sha256: sum, ..backup };
-    let mut value = backup_json(&created);
+    let mut value = derived::json(&created);
     value["file"] = file.display().to_string().into();
     ctx.out.summary(
         &format!(
@@ -369,7 +352,7 @@ fn outcome(r: &Report) -> Value {
         all.iter().map(|(what, why)| json!({ "what": what, "why": why })).collect::<Vec<_>>()
     };
     json!({
-        "backup": backup_json(&backup_message(&r.backup)),
+        "backup": derived::json(&backup_message(&r.backup)),
         "passed_over": r.passed_over,
         "incarnation": r.incarnation,
         "catalog_time": time(r.catalog_time),

@@ -21,7 +21,8 @@ use crate::client::args::ConfigArgs;
 use crate::client::confirm::confirm;
 use crate::client::explain;
 use crate::local::explain_for_admin;
-use crate::output::views::{time, word};
+use crate::output::derived;
+use crate::output::views::time;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -134,24 +135,13 @@ async fn clock(ctx: &Context, accept: bool, yes: bool) -> Result<(), Error> {
         confirm(&what, "Is the clock right?")?;
     }
     let status = check(accept).await?;
-    ctx.out.one(&json!({
-        "state": status.state,
-        "clock": time(&status.clock),
-        "catalog": time(&status.catalog),
-        "problem": crate::output::views::text(&status.problem),
-    }))
+    ctx.out.one(&derived::json(&status))
 }
 
 async fn place(ctx: &Context, request: api::CheckPlaceRequest) -> Result<(), Error> {
     let status = ctx.admin().await?.check_place(request).await;
     let status = status.map_err(|s| crate::local::explain_for_admin(ctx, &s))?.into_inner();
-    ctx.out.one(&json!({
-        "state": status.state,
-        "cluster_id": status.cluster_id,
-        "places": status.places,
-        "paused": status.paused,
-        "notice": crate::output::views::text(&status.notice),
-    }))
+    ctx.out.one(&derived::json(&status))
 }
 
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
@@ -180,7 +170,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
         Cmd::Resume { node } => {
             let now = set(ctx, node, MemberState::Active).await?;
-            ctx.out.summary(&format!("resumed node {node}"), &member(&now))
+            ctx.out.summary(&format!("resumed node {node}"), &derived::json(&now))
         }
         Cmd::ServeWithoutLeader { period, config } => {
             serve_without_leader(&super::token::socket_path(&config)?, period).await?;
@@ -193,7 +183,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let text = format!(
                 "removed node {node}; its work will move to other nodes and its process will exit"
             );
-            ctx.out.summary(&text, &member(&now))
+            ctx.out.summary(&text, &derived::json(&now))
         }
     }
 }
@@ -220,7 +210,7 @@ async fn status(ctx: &Context) -> Result<(), Error> {
         .members
         .iter()
         .map(|m| {
-            let mut row = member(m);
+            let mut row = derived::json(m);
             row["leader"] = json!(m.id == found.leader);
             row["part"] = json!(match (m.id == found.leader, m.voter) {
                 (true, _) => "leader",
@@ -308,15 +298,4 @@ async fn token(ctx: &Context, ttl: Duration) -> Result<(), Error> {
     let member = created.join.first().map_or("HOST:PORT", String::as_str);
     ctx.out.hint(&format!("On the new machine: lakewright cluster join {member} --join-token TOKEN --node N --config cluster.toml"));
     Ok(())
-}
-
-fn member(m: &Member) -> Value {
-    let labels: serde_json::Map<_, _> =
-        m.labels.iter().map(|(k, v)| (k.clone(), Value::from(v.as_str()))).collect();
-    json!({
-        "id": m.id, "name": m.name, "state": word(m.state().as_str_name(), "MEMBER_STATE_"), "since": time(&m.since), "version": m.version,
-        "zone": m.zone, "labels": labels, "cluster_address": m.cluster_address, "admin_address": m.admin_address,
-        "flight_address": m.flight_address, "voter": m.voter, "behind": m.behind, "clock_ahead": m.clock_ahead, "shards": m.shards, "buckets": m.buckets,
-        "needed_for_quorum": m.needed_for_quorum, "in_progress": drain::counts(m),
-    })
 }

@@ -18,8 +18,7 @@ use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::pages;
 use crate::client::suggestions::{What, explain_with_suggestions};
-use crate::output::Format;
-use crate::output::views;
+use crate::output::{Format, derived, views};
 
 /// Status message for slow requests.
 const CONTACTING_SOURCE: &str = "contacting the source";
@@ -200,7 +199,7 @@ pub(super) fn json_or_file(s: &str) -> Result<String, String> {
 
 /// Describes a connector. People see one status, its current state. Programs get both fields.
 fn shown(ctx: &Context, connector: &api::Connector) -> serde_json::Value {
-    let mut shown = views::connector(connector);
+    let mut shown = derived::json(connector);
     if ctx.out.format() == Format::Table
         && let Some(fields) = shown.as_object_mut()
         && let Some(state) = fields.remove("state")
@@ -247,7 +246,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                             c.name,
                             t = ctx.tenant_flag()
                         ),
-                        &views::connector(&c),
+                        &derived::json(&c),
                     )
                 }
                 Err(status) => {
@@ -326,7 +325,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             .await
         {
             Ok(found) => {
-                let rows: Vec<_> = found.into_inner().streams.iter().map(views::stream).collect();
+                let rows = derived::rows(&found.into_inner().streams);
                 let columns = [
                     ("STREAM", "name"),
                     ("RECORDS", "estimated_records"),

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use crate::Context;
 use crate::client::explain;
 use crate::client::suggestions::{What, explain_with_suggestions};
+use crate::output::derived;
 
 pub(crate) async fn run(
     ctx: &Context,
@@ -98,19 +99,10 @@ fn row(table: &SourceComparison) -> Value {
         (_, 0) => "repaired",
         _ => "differs",
     };
-    json!({
-        "stream": table.stream,
-        "table": table.table,
-        "source_rows": table.source_rows,
-        "silver_rows": table.silver_rows,
-        "missing": table.missing,
-        "changed": table.changed,
-        "surplus": table.surplus,
-        "rejected": table.rejected,
+    let totals = json!({
         "lost": table.lost.values().sum::<u64>(),
         "approximated": table.approximated.values().sum::<u64>(),
-        "differing_ranges": table.differing_ranges,
-        "remaining": table.remaining,
         "status": status,
-    })
+    });
+    derived::json_with(table, totals)
 }

@@ -6,15 +6,14 @@ use lakewright_api::admin::{
     ReplayDeadLettersRequest,
 };
 use lakewright_proto::{Error, RecordAddress};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::progress;
 use crate::Context;
 use crate::client::args::LogLimitArgs;
 use crate::client::suggestions::{What, explain_with_suggestions};
 use crate::client::{explain, pages};
-use crate::output::Format;
-use crate::output::views;
+use crate::output::{Format, derived};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -112,7 +111,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             );
             match found {
                 Ok(found) => {
-                    let rows: Vec<_> = found.iter().map(views::dead_letter).collect();
+                    let rows = derived::rows(&found);
                     let columns = [
                         ("ADDRESS", "address"),
                         ("ENTITY", "entity"),
@@ -141,7 +140,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             if raw {
                 return ctx.out.bytes(&d.payload);
             }
-            let mut shown = views::dead_letter(&d);
+            let mut shown = derived::json(&d);
             if ctx.out.format() == Format::Table {
                 ctx.out.one(&shown)?;
                 return ctx.out.line(&format!("\n{}", String::from_utf8_lossy(&d.payload)));
@@ -216,13 +215,12 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 )
                 .await;
             }
-            let runs: Vec<Value> = done.runs.iter().map(views::run).collect();
             let ids: Vec<_> = done.runs.iter().map(|r| r.id.as_str()).collect();
             let summary = match ids.len() {
                 0 => "no open dead letters to replay".to_owned(),
                 _ => format!("replaying {} records in {}", done.records, ids.join(", ")),
             };
-            ctx.out.summary(&summary, &json!({ "records": done.records, "skipped": done.skipped, "mended": done.mended, "runs": runs }))
+            ctx.out.summary(&summary, &derived::json(&done))
         }
     }
 }

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use crate::Context;
 use crate::client::confirm::confirm;
 use crate::client::explain;
-use crate::output::{Format, views};
+use crate::output::{Format, derived};
 
 const POLL: Duration = Duration::from_millis(200);
 /// Maximum bytes of a certificate, which lists every rewritten file.
@@ -115,7 +115,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             if no_wait {
                 let text =
                     format!("started erasure {}; see `lakewright erase list`", erasure.number);
-                return ctx.out.summary(&text, &view(&erasure));
+                return ctx.out.summary(&text, &derived::json(&erasure));
             }
             follow(ctx, erasure).await
         }
@@ -159,23 +159,12 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 })
                 .await;
             let erasure = lifted.map_err(|s| explain(&s))?.into_inner();
-            ctx.out
-                .summary(&format!("erasure {number} no longer suppresses records"), &view(&erasure))
+            ctx.out.summary(
+                &format!("erasure {number} no longer suppresses records"),
+                &derived::json(&erasure),
+            )
         }
     }
-}
-
-fn view(erasure: &api::SubjectErasure) -> Value {
-    json!({
-        "number": erasure.number,
-        "status": erasure.status,
-        "waiting_for": views::text(&erasure.waiting_for),
-        "reference": views::text(&erasure.reference),
-        "requested_by": erasure.requested_by,
-        "requested_at": views::time(&erasure.requested_at),
-        "completed_at": views::time(&erasure.completed_at),
-        "suppressed": erasure.suppressed,
-    })
 }
 
 fn confirm_plan(ctx: &Context, plan: &api::SubjectErasurePlan) -> Result<(), Error> {
@@ -210,37 +199,8 @@ async fn plan(ctx: &Context, person: Person) -> Result<api::SubjectErasurePlan, 
 }
 
 fn show_plan(ctx: &Context, plan: &api::SubjectErasurePlan) -> Result<(), Error> {
-    let rows = plan.tables.iter().map(|t| {
-        json!({
-            "table": t.table,
-            "rows": t.rows,
-            "cleared": t.cleared,
-            "files": t.files,
-            "mentions": t.mentions,
-        })
-    });
-    let rows: Vec<Value> = rows.collect();
     if matches!(ctx.out.format(), Format::Json) {
-        let matches = plan
-            .matches
-            .iter()
-            .map(|own| json!({ "table": own.table, "column": own.column, "rows": own.rows }));
-        let records = plan.catalog_records.iter().map(|own| {
-            json!({
-                "kind": own.kind,
-                "cleared": own.cleared,
-                "kept": own.kept,
-                "definitions": own.definitions,
-            })
-        });
-        return ctx.out.json(&json!({
-            "tables": rows,
-            "holds": plan.holds,
-            "refusal": views::text(&plan.refusal),
-            "matches": matches.collect::<Vec<_>>(),
-            "untraced_tables": plan.untraced_tables,
-            "catalog_records": records.collect::<Vec<_>>(),
-        }));
+        return ctx.out.json(&derived::json(plan));
     }
     let columns = [
         ("TABLE", "table"),
@@ -249,7 +209,7 @@ fn show_plan(ctx: &Context, plan: &api::SubjectErasurePlan) -> Result<(), Error>
         ("FILES", "files"),
         ("MENTIONS KEPT", "mentions"),
     ];
-    ctx.out.list(&rows, &columns, "no stored row matches the subject")?;
+    ctx.out.list(&derived::rows(&plan.tables), &columns, "no stored row matches the subject")?;
     if plan.tables.iter().any(|table| table.mentions > 0) {
         ctx.out.remark("other records mention the subject; use --mention to erase them too");
     }
@@ -335,7 +295,7 @@ async fn follow(ctx: &Context, mut erasure: api::SubjectErasure) -> Result<(), E
          the certificate with `lakewright erase certificate {number}`",
         content["files"].as_array().map_or(0, Vec::len)
     );
-    ctx.out.summary(&text, &view(&erasure))
+    ctx.out.summary(&text, &derived::json(&erasure))
 }
 
 async fn certificate(ctx: &Context, number: u32, latest: bool) -> Result<String, Error> {
@@ -369,7 +329,7 @@ async fn list(ctx: &Context) -> Result<(), Error> {
     while let Some(number) = after {
         let erasures = page(ctx, number).await?.erasures;
         after = erasures.last().map(|erasure| erasure.number);
-        rows.extend(erasures.iter().map(view));
+        rows.extend(erasures.iter().map(derived::json));
     }
     let columns = [
         ("NUMBER", "number"),

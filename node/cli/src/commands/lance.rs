@@ -6,7 +6,7 @@ use lakewright_proto::Error;
 
 use crate::Context;
 use crate::client::explain;
-use crate::output::views;
+use crate::output::derived;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -34,7 +34,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
     };
     let datasets = response.map_err(|s| explain(&s))?.into_inner().datasets;
-    let rows: Vec<_> = datasets.iter().map(views::lance_dataset).collect();
+    let rows = derived::rows(&datasets);
     let columns = [
         ("INDEX", "index"),
         ("ROWS", "rows"),

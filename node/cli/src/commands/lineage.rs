@@ -4,12 +4,10 @@ use clap::{Args, Subcommand};
 use lakewright_api::admin::walk_lineage_request::From;
 use lakewright_api::admin::{LineageDirection, WalkLineageRequest};
 use lakewright_proto::{Error, RecordAddress};
-use serde_json::json;
 
 use crate::Context;
 use crate::client::suggestions::{What, explain_with_suggestions};
-use crate::output::Format;
-use crate::output::views;
+use crate::output::{Format, derived};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -81,13 +79,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
 }
 
 fn print(ctx: &Context, found: &lakewright_api::admin::WalkLineageResponse) -> Result<(), Error> {
-    let mut nodes: Vec<_> = found.nodes.iter().map(views::lineage_node).collect();
     if ctx.out.format() == Format::Json {
-        let edges: Vec<_> = found.edges.iter().map(views::lineage_edge).collect();
-        return ctx
-            .out
-            .json(&json!({ "nodes": nodes, "edges": edges, "truncated": found.truncated }));
+        return ctx.out.json(&derived::json(found));
     }
+    let mut nodes = derived::rows(&found.nodes);
     let facts = nodes
         .iter_mut()
         .filter_map(|n| n["facts"].as_object_mut())

@@ -18,7 +18,7 @@ use tonic::{Code, Status};
 use crate::Context;
 use crate::client::args::{Globals, SERVER};
 use crate::client::{explain, listener_url, session};
-use crate::output::views;
+use crate::output::derived;
 
 /// Polls that may fail temporarily before the device flow gives up.
 const MAX_RETRIES: u32 = 3;
@@ -122,7 +122,7 @@ pub(crate) async fn run(ctx: &Context, args: LoginArgs) -> Result<(), Error> {
         done => done?,
     };
     let mut shown =
-        views::token(&pb::Token { user: done.email.clone(), ..done.token.unwrap_or_default() });
+        derived::json(&pb::Token { user: done.email.clone(), ..done.token.unwrap_or_default() });
     let end = shown["expires_at"].as_str().unwrap_or_default().to_owned();
     if args.ttl.is_some() {
         shown["secret"] = done.secret.as_str().into();

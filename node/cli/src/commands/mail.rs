@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::sink::secret_in;
 use crate::Context;
 use crate::client::explain;
-use crate::output::views::time;
+use crate::output::derived;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -107,7 +107,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Set(args) => {
             let request = pb::SetMailServerRequest { tenant, request_id, ..args.request()? };
             let saved = admin.set_mail_server(request).await.map_err(|s| explain(&s))?.into_inner();
-            ctx.out.summary(&format!("reports are sent through {}", saved.host), &server(&saved))
+            ctx.out.summary(
+                &format!("reports are sent through {}", saved.host),
+                &derived::json(&saved),
+            )
         }
         Cmd::Show => {
             let request = pb::GetMailServerRequest { tenant };
@@ -115,7 +118,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             if stored.get_ref().host.is_empty() {
                 return Err(Error::new(ErrorCode::NotFound, "no mail server is set up"));
             }
-            ctx.out.one(&server(stored.get_ref()))
+            ctx.out.one(&derived::json(stored.get_ref()))
         }
         Cmd::Test { to } => {
             let recipient = to.unwrap_or_default();
@@ -222,18 +225,6 @@ fn shortfall(mailing: &pb::Mailing) -> Option<String> {
     (!lines.is_empty()).then(|| lines.join("; "))
 }
 
-fn server(server: &pb::MailServer) -> Value {
-    json!({
-        "host": server.host,
-        "port": server.port,
-        "security": server.security,
-        "username": server.username,
-        "sender": server.sender,
-        "console_url": server.console_url,
-        "outside_recipients": server.outside_recipients,
-    })
-}
-
 fn mailing(mailing: &pb::Mailing) -> Value {
     let status = match shortfall(mailing) {
         _ if !mailing.problem.is_empty() => mailing.problem.clone(),
@@ -242,17 +233,5 @@ fn mailing(mailing: &pb::Mailing) -> Value {
         None if mailing.results.iter().all(|result| result.state == "sent") => "sent".to_owned(),
         None => "queued".to_owned(),
     };
-    let result = |result: &pb::MailResult| json!({ "recipient": result.recipient, "state": result.state, "reason": result.reason });
-    json!({
-        "id": mailing.id,
-        "report": mailing.report,
-        "title": mailing.title,
-        "owner": mailing.owner,
-        "schedule": mailing.schedule_text,
-        "recipients": mailing.recipients,
-        "next_at": time(&mailing.next_at),
-        "last_at": time(&mailing.last_at),
-        "status": status,
-        "results": Vec::from_iter(mailing.results.iter().map(result)),
-    })
+    derived::json_with(mailing, json!({ "status": status }))
 }

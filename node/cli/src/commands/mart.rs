@@ -6,7 +6,7 @@ use lakewright_proto::Error;
 
 use crate::Context;
 use crate::client::suggestions::{What, explain_with_suggestions};
-use crate::output::explain_views as views;
+use crate::output::derived;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -32,7 +32,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         ) {
             Ok(found) => {
                 let marts = found.into_inner().marts;
-                let rows: Vec<_> = marts.iter().map(views::mart).collect();
+                let rows = derived::rows(&marts);
                 let columns = [
                     ("MART", "name"),
                     ("AS OF", "as_of_date"),
@@ -65,7 +65,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             })
             .await
         {
-            Ok(built) => ctx.out.one(&views::mart(&built.into_inner())),
+            Ok(built) => ctx.out.one(&derived::json(&built.into_inner())),
             Err(status) => Err(crate::client::explain(&status)),
         },
     }

@@ -1,7 +1,7 @@
 //! `lakewright pack`.
 
 mod bundle;
-pub(crate) mod pack_diff;
+mod pack_diff;
 pub(super) mod plan;
 pub(super) mod rates;
 pub(super) mod settings;
@@ -24,7 +24,7 @@ use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::suggestions::{What, explain_with_suggestions};
 use crate::client::{Admin, explain, pages};
-use crate::output::{Format, views};
+use crate::output::{Format, derived};
 
 /// Extensions of pack files. Other files are ignored.
 const EXTENSIONS: [&str; 3] = ["yaml", "yml", "sql"];
@@ -216,7 +216,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let found =
                 pages!(admin, args.limit, list_packs, ListPacksRequest { tenant: any }, packs)
                     .map_err(|s| explain(&s))?;
-            let rows: Vec<_> = found.iter().map(views::pack).collect();
+            let rows = derived::rows(&found);
             let columns = [
                 ("NAME", "name"),
                 ("HASH", "hash"),
@@ -385,7 +385,7 @@ async fn load_dir(
     };
     ctx.out.summary(
         &format!("pack {} {did} (version {}){next}", pack.name, pack.hash),
-        &views::pack(&pack),
+        &derived::json(&pack),
     )
 }
 

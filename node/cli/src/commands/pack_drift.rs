@@ -3,11 +3,10 @@
 use indicatif::HumanCount;
 use lakewright_api::admin::EntityDrift;
 use lakewright_proto::Error;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::Context;
-use crate::output::views;
-use crate::output::{Column, Format, table};
+use crate::output::{Column, Format, derived, table};
 
 const UNNAMED: &[Column] = &[
     ("FIELD", "path"),
@@ -24,7 +23,7 @@ const MISSING: &[Column] = &[
 ];
 
 pub(crate) fn show(ctx: &Context, entities: &[EntityDrift]) -> Result<(), Error> {
-    let values: Vec<Value> = entities.iter().map(entity).collect();
+    let values = derived::rows(entities);
     match ctx.out.format() {
         Format::Json => ctx.out.json(&values.into()),
         Format::Csv | Format::SafeCsv => {
@@ -58,24 +57,6 @@ pub(crate) fn show(ctx: &Context, entities: &[EntityDrift]) -> Result<(), Error>
         Format::Table if entities.is_empty() => ctx.out.line("the tenant has no pinned packs"),
         Format::Table => ctx.out.line(&values.iter().map(text).collect::<Vec<_>>().join("\n\n")),
     }
-}
-
-fn entity(e: &EntityDrift) -> Value {
-    let unnamed = e.unnamed.iter().map(|f| {
-        json!({
-            "entity": e.entity, "path": f.path, "records": f.records, "first_seen": views::time(&f.first_seen),
-            "last_seen": views::time(&f.last_seen), "example": f.example, "share": format!("{:.1}%", f.records as f64 * 100.0 / e.records.max(1) as f64),
-        })
-    });
-    let missing = e.missing.iter().map(|f| {
-        json!({
-            "entity": e.entity, "column": f.column, "path": f.path, "records_since": f.records_since, "last_seen": views::time(&f.last_seen),
-        })
-    });
-    json!({
-        "entity": e.entity, "table": e.table, "records": e.records, "of": e.of, "since": views::time(&e.since),
-        "unnamed": unnamed.collect::<Vec<_>>(), "more": e.more, "missing": missing.collect::<Vec<_>>(),
-    })
 }
 
 fn text(e: &Value) -> String {

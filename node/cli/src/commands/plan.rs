@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::{explain, pages};
-use crate::output::{Format, bytes};
+use crate::output::{Format, bytes, derived};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -64,14 +64,6 @@ pub(crate) struct UsageArgs {
     limit: LimitArgs,
 }
 
-fn view(plan: &Plan) -> Value {
-    json!({
-        "name": plan.name, "max_users": plan.max_users, "max_connectors": plan.max_connectors,
-        "max_storage_bytes": plan.max_storage_bytes, "max_queries": plan.max_queries,
-        "max_connections": plan.max_connections, "query_timeout_ms": plan.query_timeout_ms,
-    })
-}
-
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let refused = |status: tonic::Status| crate::local::explain_for_admin(ctx, &status);
@@ -88,7 +80,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ..Default::default()
             });
             let stored = admin.set_plan(SetPlanRequest { plan, ..Default::default() }).await;
-            ctx.out.one(&view(stored.map_err(refused)?.get_ref()))
+            ctx.out.one(&derived::json(stored.map_err(refused)?.get_ref()))
         }
         Cmd::List(args) => {
             let found = pages!(admin, args.limit, list_plans, ListPlansRequest {}, plans)
@@ -102,7 +94,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ("CONNECTIONS", "max_connections"),
                 ("TIMEOUT MS", "query_timeout_ms"),
             ];
-            ctx.out.list(&found.iter().map(view).collect::<Vec<_>>(), &columns, "no plans")
+            ctx.out.list(&derived::rows(&found), &columns, "no plans")
         }
         Cmd::Delete { name } => {
             let request = DeletePlanRequest { name: name.clone(), ..Default::default() };
@@ -134,7 +126,10 @@ pub(super) async fn usage(ctx: &Context, args: UsageArgs) -> Result<(), Error> {
                 used.tenant
             ));
         }
-        rows.push(usage_view(used, ctx.out.format() == Format::Table));
+        rows.push(match ctx.out.format() {
+            Format::Table => usage_row(&used),
+            _ => derived::json(&used),
+        });
     }
     let columns = [
         ("TENANT", "tenant"),
@@ -151,21 +146,17 @@ pub(super) async fn usage(ctx: &Context, args: UsageArgs) -> Result<(), Error> {
     ctx.out.list(&rows, &columns, "no tenants")
 }
 
-pub(super) fn usage_view(u: TenantUsage, is_table: bool) -> Value {
-    let plan = u.plan.unwrap_or_default();
+/// Shows the use of each limited resource beside its limit.
+fn usage_row(usage: &TenantUsage) -> Value {
+    let plan = usage.plan.clone().unwrap_or_default();
     let of = |used: u64, limit: Option<u64>, show: fn(u64) -> String| match limit {
-        _ if !is_table => Value::from(used),
-        Some(limit) => format!("{} of {}", show(used), show(limit)).into(),
-        None => show(used).into(),
+        Some(limit) => format!("{} of {}", show(used), show(limit)),
+        None => show(used),
     };
-    json!({
-        "tenant": u.tenant, "plan": plan.name, "limits": view(&plan),
-        "users": of(u.users, plan.max_users, |n| n.to_string()),
-        "connectors": of(u.connectors, plan.max_connectors, |n| n.to_string()),
-        "storage_bytes": of(u.storage_bytes, plan.max_storage_bytes, bytes),
-        "month": u.month, "records_ingested": u.records_ingested,
-        "bytes_ingested": u.bytes_ingested, "queries": u.queries, "exports": u.exports,
-        "logins": u.logins, "refused": u.refused, "rows_returned": u.rows_returned,
-        "query_ms": u.query_ms, "unreachable_nodes": u.unreachable_nodes,
-    })
+    let limited = json!({
+        "users": of(usage.users, plan.max_users, |n| n.to_string()),
+        "connectors": of(usage.connectors, plan.max_connectors, |n| n.to_string()),
+        "storage_bytes": of(usage.storage_bytes, plan.max_storage_bytes, bytes),
+    });
+    derived::json_with(usage, limited)
 }

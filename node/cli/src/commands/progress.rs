@@ -18,7 +18,7 @@ use tonic::{Code, Status, Streaming};
 use super::run_report;
 use crate::Context;
 use crate::client::{Admin, explain};
-use crate::output::{Format, views};
+use crate::output::{Format, derived, views};
 
 /// Maximum consecutive disconnects without receiving a message.
 const MAX_DISCONNECTS: u32 = 5;
@@ -54,8 +54,9 @@ pub(crate) async fn follow(
     }
     if ctx.out.format() == Format::Json {
         runs.iter().for_each(|run| run_report::warn_of_losses(ctx, run));
-        ctx.out
-            .json(&runs.iter().zip(&ended).map(|(r, p)| with_alerts(views::run(r), p)).collect())?;
+        ctx.out.json(
+            &runs.iter().zip(&ended).map(|(r, p)| with_alerts(derived::json(r), p)).collect(),
+        )?;
     } else {
         match runs.as_slice() {
             [only] => run_report::show(ctx, only)?,
@@ -163,14 +164,14 @@ fn omitted_alerts(ended: &RunProgress) -> Option<String> {
 }
 
 fn with_alerts(mut run: Value, end: &RunProgress) -> Value {
-    run["alerts"] = end.alerts.iter().map(views::alert).collect();
+    run["alerts"] = end.alerts.iter().map(derived::json).collect();
     run
 }
 
 /// Returns the distinct alerts of finished runs. Runs of the same connector share alerts.
 pub(crate) fn alerts_of(ended: &[RunProgress]) -> Vec<Value> {
     let mut out: Vec<Value> = Vec::new();
-    for alert in ended.iter().flat_map(|p| &p.alerts).map(views::alert) {
+    for alert in ended.iter().flat_map(|p| &p.alerts).map(derived::json) {
         if !out.contains(&alert) {
             out.push(alert);
         }

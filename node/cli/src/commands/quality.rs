@@ -10,8 +10,7 @@ use crate::Context;
 use crate::client::args::LogLimitArgs;
 use crate::client::pages;
 use crate::client::suggestions::{What, explain_with_suggestions};
-use crate::output::Column;
-use crate::output::views;
+use crate::output::{Column, derived};
 
 /// Columns of an alert list.
 pub(crate) const ALERT_COLUMNS: &[Column] =
@@ -71,7 +70,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             );
             match request {
                 Ok(found) => {
-                    let rows: Vec<_> = found.iter().map(views::score).collect();
+                    let rows = derived::rows(&found);
                     let columns = [
                         ("ENTITY", "entity"),
                         ("RUN", "ingestion_run_id"),
@@ -102,7 +101,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             );
             match request {
                 Ok(found) => {
-                    let rows: Vec<_> = found.iter().map(views::quality_result).collect();
+                    let rows = derived::rows(&found);
                     let columns = [
                         ("ADDRESS", "address"),
                         ("ENTITY", "entity"),
@@ -127,7 +126,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             );
             match request {
                 Ok(found) => {
-                    let rows: Vec<_> = found.iter().map(views::alert).collect();
+                    let rows = derived::rows(&found);
                     return ctx.out.list(&rows, ALERT_COLUMNS, "no alerts");
                 }
                 Err(status) if !connector.is_empty() => {

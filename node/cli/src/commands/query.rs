@@ -1,13 +1,13 @@
 //! `lakewright queries`.
 
 use clap::Subcommand;
-use lakewright_api::admin::{CancelQueryRequest, ListQueriesRequest, RunningQuery};
+use lakewright_api::admin::{CancelQueryRequest, ListQueriesRequest};
 use lakewright_proto::Error;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::Context;
 use crate::client::explain;
-use crate::output::views::time;
+use crate::output::derived;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -18,14 +18,6 @@ pub(crate) enum Cmd {
         /// Query ID, as shown by `queries list`.
         id: String,
     },
-}
-
-fn view(q: &RunningQuery) -> Value {
-    json!({
-        "id": q.id, "principal": q.principal, "started_at": time(&q.started_at), "rows": q.rows,
-        "node": q.node, "protocol": q.protocol, "address": q.address, "statement": q.statement,
-        "state": q.state,
-    })
 }
 
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
@@ -52,9 +44,5 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         ("ROWS", "rows"),
         ("STATEMENT", "statement"),
     ];
-    ctx.out.list(
-        &found.queries.iter().map(view).collect::<Vec<_>>(),
-        &columns,
-        "no running queries",
-    )
+    ctx.out.list(&derived::rows(&found.queries), &columns, "no running queries")
 }

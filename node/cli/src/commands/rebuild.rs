@@ -10,7 +10,7 @@ use tonic::Status;
 
 use crate::Context;
 use crate::client::{Admin, explain};
-use crate::output::views;
+use crate::output::derived;
 
 /// Progress poll interval.
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
@@ -79,9 +79,5 @@ pub(crate) async fn run(
 
 /// Converts a rebuild's status to JSON.
 pub(crate) fn shown(table: &str, r: &TableRebuild) -> Value {
-    json!({
-        "table": table, "reason": views::text(&r.reason), "requested_at": views::time(&r.requested_at), "commit": r.commit,
-        "watermark": r.watermark, "records": r.records, "done_at": views::time(&r.done_at), "pack": views::text(&r.pack), "upto": r.upto,
-        "failure": views::text(&r.failure),
-    })
+    derived::json_with(r, json!({ "table": table }))
 }

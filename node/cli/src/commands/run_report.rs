@@ -5,11 +5,11 @@ use lakewright_proto::Error;
 use serde_json::Value;
 
 use crate::Context;
-use crate::output::{Format, views};
+use crate::output::{Format, derived};
 
 /// Prints a list of runs.
 pub(crate) fn list(ctx: &Context, runs: &[api::IngestionRun], nothing: &str) -> Result<(), Error> {
-    let rows: Vec<_> = runs.iter().map(views::run).collect();
+    let rows = derived::rows(runs);
     let mut columns = vec![
         ("ID", "id"),
         ("CONNECTOR", "connector"),
@@ -56,7 +56,7 @@ fn warn_of_rejections(ctx: &Context, run: &api::IngestionRun) {
 
 /// Prints a run and its ledger.
 pub(crate) fn show(ctx: &Context, run: &api::IngestionRun) -> Result<(), Error> {
-    let mut shown = views::run(run);
+    let mut shown = derived::json(run);
     if ctx.out.format() != Format::Table {
         warn_of_losses(ctx, run);
         return ctx.out.one(&shown);

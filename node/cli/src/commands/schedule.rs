@@ -12,7 +12,7 @@ use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::suggestions::{What, explain_with_suggestions};
 use crate::client::{explain, pages};
-use crate::output::views;
+use crate::output::derived;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -56,7 +56,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ..Default::default()
             };
             match admin.set_schedule(request).await {
-                Ok(set) => ctx.out.one(&views::schedule(&set.into_inner())),
+                Ok(set) => ctx.out.one(&derived::json(&set.into_inner())),
                 Err(status) => Err(explain_with_suggestions(
                     &admin,
                     What::Connector,
@@ -76,7 +76,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 schedules
             )
             .map_err(|s| explain(&s))?;
-            let rows: Vec<_> = found.iter().map(views::schedule).collect();
+            let rows = derived::rows(&found);
             let columns = [
                 ("CONNECTOR", "connector"),
                 ("CRON", "cron"),

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::Context;
 use crate::client::explain;
-use crate::output::views;
+use crate::output::derived;
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Kind {
@@ -85,13 +85,13 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 "created sink {} for index {}; check progress with `lakewright sink list`",
                 sink.name, sink.index
             );
-            ctx.out.summary(&text, &views::sink(&sink))
+            ctx.out.summary(&text, &derived::json(&sink))
         }
         Cmd::List => {
             let request = ListSinksRequest { tenant, ..Default::default() };
             let found = lakewright_api::whole_list!(admin, list_sinks, sinks, request)
                 .map_err(|s| explain(&s))?;
-            let rows: Vec<_> = found.get_ref().sinks.iter().map(views::sink).collect();
+            let rows = derived::rows(&found.get_ref().sinks);
             let columns = [
                 ("NAME", "name"),
                 ("INDEX", "index"),

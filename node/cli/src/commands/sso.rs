@@ -14,6 +14,7 @@ use super::sink::secret_in;
 use super::user::{Role, roles};
 use crate::Context;
 use crate::client::explain;
+use crate::output::derived;
 use crate::output::views::word;
 
 #[derive(Debug, Subcommand)]
@@ -145,19 +146,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         .mappings
         .iter()
         .map(|m| format!("{}={}", m.provider_group, Vec::from_iter(m.roles().map(name)).join(",")));
-    ctx.out.one(&json!({
-        "issuer": provider.issuer,
-        "client_id": provider.client_id,
-        "redirect_path": format!("/login/sso/{slug}"),
-        "scopes": provider.scopes,
-        "groups_claim": provider.groups_claim,
-        "groups": Vec::from_iter(groups),
-        "default_roles": Vec::from_iter(provider.default_roles().map(name)),
-        "trust_email": provider.trust_email,
-        "max_ttl_seconds": provider.max_ttl_seconds,
-        "domains": provider.domains,
-        "keep_roles": provider.keep_roles,
-        "email_claim": provider.email_claim,
-        "console_url": provider.console_url,
-    }))
+    let more =
+        json!({ "redirect_path": format!("/login/sso/{slug}"), "groups": Vec::from_iter(groups) });
+    ctx.out.one(&derived::json_with(&provider, more))
 }

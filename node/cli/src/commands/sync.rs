@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::Args;
-use lakewright_api::admin::{SyncConnectorRequest, SyncProgress, SyncState, SyncedTable};
+use lakewright_api::admin::{SyncConnectorRequest, SyncProgress, SyncState};
 use lakewright_proto::{Error, ErrorCode, invalid};
 use lakewright_server::config::parse_duration;
 use lakewright_server::platform::terminal::printable;
@@ -13,7 +13,7 @@ use super::progress;
 use crate::Context;
 use crate::client::explain;
 use crate::client::suggestions::{What, explain_with_suggestions};
-use crate::output::{Format, views};
+use crate::output::{Format, derived, views};
 
 #[derive(Debug, Args)]
 pub(crate) struct SyncArgs {
@@ -86,18 +86,7 @@ fn show(ctx: &Context, result: &SyncProgress) -> Result<(), Error> {
         ];
         return ctx.out.list(&rows(result), &columns, "");
     }
-    let streams = result.streams.iter().map(|own| {
-        json!({
-            "stream": own.stream, "state": state(own.state()), "error": error(&own.error),
-            "is_streaming": own.is_streaming, "runs": Value::from_iter(own.runs.iter().map(views::run)),
-        })
-    });
-    let tables = |all: &[SyncedTable]| Value::from_iter(all.iter().map(table));
-    ctx.out.json(&json!({
-        "state": state(result.state()), "error": error(&result.error), "rejected": result.rejected,
-        "streams": Value::from_iter(streams), "tables": tables(&result.tables),
-        "marts": tables(&result.marts), "indexes": tables(&result.indexes), "notices": result.notices,
-    }))
+    ctx.out.json(&derived::json(result))
 }
 
 /// Returns one row for each stream, table, mart and index.
@@ -106,7 +95,8 @@ fn rows(result: &SyncProgress) -> Vec<Value> {
     for own in &result.streams {
         let counts = || own.runs.iter().filter_map(|run| run.counts.as_ref());
         rows.push(json!({
-            "kind": "stream", "name": own.stream, "state": state(own.state()), "error": own.error,
+            "kind": "stream", "name": own.stream, "error": own.error,
+            "state": views::word(own.state().as_str_name(), "SYNC_STATE_"),
             "read": counts().map(|c| c.read).sum::<u64>(),
             "rejected": counts().map(|c| c.rejected).sum::<u64>(),
         }));
@@ -114,22 +104,10 @@ fn rows(result: &SyncProgress) -> Vec<Value> {
     for (kind, all) in
         [("table", &result.tables), ("mart", &result.marts), ("index", &result.indexes)]
     {
-        for mut row in all.iter().map(table) {
+        for mut row in all.iter().map(derived::json) {
             row["kind"] = kind.into();
             rows.push(row);
         }
     }
     rows
-}
-
-fn table(own: &SyncedTable) -> Value {
-    json!({ "name": own.name, "state": state(own.state()), "error": error(&own.error) })
-}
-
-fn state(state: SyncState) -> String {
-    state.as_str_name().trim_start_matches("SYNC_STATE_").to_lowercase()
-}
-
-fn error(text: &str) -> Option<&str> {
-    Some(text).filter(|text| !text.is_empty())
 }

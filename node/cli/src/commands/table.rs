@@ -13,8 +13,7 @@ use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::suggestions::{What, explain_with_suggestions};
 use crate::client::{explain, pages};
-use crate::output::views;
-use crate::output::{Format, bytes};
+use crate::output::{Format, bytes, derived, views};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -151,7 +150,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 tables
             ) {
                 Ok(found) => {
-                    let rows: Vec<_> = found.iter().map(views::table).collect();
+                    let rows = derived::rows(&found);
                     let columns = [
                         ("TABLE", "table"),
                         ("ROWS", "rows"),
@@ -225,7 +224,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             {
                 Ok(done) => {
                     let c = done.into_inner();
-                    let shown = json!({ "table": table, "files_before": c.files_before, "files_after": c.files_after, "bytes_before": c.bytes_before, "bytes_after": c.bytes_after });
+                    let shown = derived::json_with(&c, json!({ "table": table }));
                     let summary = format!(
                         "{table}: compacted {} files ({}) into {} ({})",
                         c.files_before,
@@ -254,18 +253,6 @@ fn deleted_json(t: &api::DeletedTable) -> serde_json::Value {
 }
 
 fn published(ctx: &Context, tables: &[api::IcebergTable]) -> Result<(), Error> {
-    let text = |value: &str| (!value.is_empty()).then(|| value.to_owned());
-    let row = |t: &api::IcebergTable| {
-        json!({
-            "table": t.table,
-            "status": t.status,
-            "path": text(&t.path),
-            "metadata_location": text(&t.metadata_location),
-            "version": (t.version > 0).then_some(t.version),
-            "published_at": views::time(&t.published_at),
-            "error": text(&t.error),
-        })
-    };
     let columns = [
         ("TABLE", "table"),
         ("STATUS", "status"),
@@ -273,13 +260,13 @@ fn published(ctx: &Context, tables: &[api::IcebergTable]) -> Result<(), Error> {
         ("PATH", "path"),
         ("ERROR", "error"),
     ];
-    ctx.out.list(&tables.iter().map(row).collect::<Vec<_>>(), &columns, "no tables")
+    ctx.out.list(&derived::rows(tables), &columns, "no tables")
 }
 
 fn describe(ctx: &Context, d: &api::DescribeTableResponse) -> Result<(), Error> {
-    let mut shown = d.table.as_ref().map_or_else(|| json!({}), views::table);
-    let columns: Vec<_> = d.columns.iter().map(views::column).collect();
-    let buckets: Vec<_> = d.buckets.iter().map(views::bucket).collect();
+    let mut shown = d.table.as_ref().map_or_else(|| json!({}), derived::json);
+    let columns = derived::rows(&d.columns);
+    let buckets = derived::rows(&d.buckets);
     if !d.mode.is_empty() {
         shown["mode"] = json!(d.mode);
     }

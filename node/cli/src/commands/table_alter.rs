@@ -10,6 +10,7 @@ use crate::Context;
 use crate::client::confirm::confirm;
 use crate::client::suggestions::{What, explain_with_suggestions};
 use crate::client::{Admin, change_interrupted, explain_change};
+use crate::output::derived;
 
 #[derive(Debug, Args)]
 pub(crate) struct Target {
@@ -104,15 +105,7 @@ pub(super) async fn run(ctx: &Context, admin: &Admin, cmd: Cmd) -> Result<(), Er
         let request = AlterTableRequest { table: response.table_id, plan: false, ..request };
         response = call(ctx, admin, &request).await?;
     }
-    let shown = json!({
-        "id": response.table_id,
-        "change": response.change,
-        "rows": response.rows,
-        "dependents": response.dependents,
-        "invalid_values": response.invalid_values,
-        "notes": response.notes,
-        "changed": !dry_run,
-    });
+    let shown = derived::json_with(&response, json!({ "changed": !dry_run }));
     let state = if dry_run { "would" } else { "done:" };
     ctx.out.summary(&format!("{state} {}", describe(&response)), &shown)
 }

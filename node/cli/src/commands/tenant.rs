@@ -13,8 +13,7 @@ use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::suggestions::{What, explain_with_suggestions};
 use crate::client::{explain, pages};
-use crate::output::views;
-use crate::output::{Format, bytes};
+use crate::output::{Format, bytes, derived};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -97,13 +96,13 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                     "created tenant {} ({}); next: lakewright user create --tenant {} --email ...",
                     created.slug, created.id, created.slug
                 ),
-                &views::tenant(&created),
+                &derived::json(&created),
             );
         }
         Cmd::List(args) => {
             let found = pages!(admin, args.limit, list_tenants, ListTenantsRequest {}, tenants)
                 .map_err(|s| explain(&s))?;
-            let rows: Vec<_> = found.iter().map(views::tenant).collect();
+            let rows = derived::rows(&found);
             let columns = [
                 ("SLUG", "slug"),
                 ("NAME", "name"),
@@ -171,7 +170,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
     };
     match response {
-        Ok(t) => ctx.out.one(&views::tenant(&t.into_inner())),
+        Ok(t) => ctx.out.one(&derived::json(&t.into_inner())),
         Err(status) => Err(explain_with_suggestions(&admin, What::Tenant, "", &slug, status).await),
     }
 }

@@ -3,13 +3,12 @@
 use clap::Args;
 use lakewright_api::admin::{FleetStatus, ListFleetRequest};
 use lakewright_proto::Error;
-use serde_json::{Value, json};
+use serde_json::Value;
 
-use super::plan::usage_view;
 use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::{explain, pages};
-use crate::output::{Format, bytes, views};
+use crate::output::{Format, bytes, derived, views};
 
 #[derive(Debug, Args)]
 pub(crate) struct StatusArgs {
@@ -20,32 +19,9 @@ pub(crate) struct StatusArgs {
     limit: LimitArgs,
 }
 
-fn view(status: &FleetStatus) -> Value {
-    let tenant = status.tenant.clone().unwrap_or_default();
-    let state = match status.deleted_at {
-        Some(_) => "deleted".to_owned(),
-        None => views::word(tenant.status().as_str_name(), "TENANT_STATUS_"),
-    };
-    json!({
-        "tenant": tenant.slug,
-        "id": tenant.id,
-        "status": state,
-        "deleted_at": views::time(&status.deleted_at),
-        "last_record_at": views::time(&status.last_record_at),
-        "stale_tables": status.stale_tables,
-        "failing_connectors": status.failing_connectors,
-        "failing_marts": status.failing_marts,
-        "applied_at": views::time(&status.applied_at),
-        "drift": status.drift,
-        "packs": status.packs,
-        "usage": status.usage.clone().map(|usage| usage_view(usage, false)),
-        "error": views::text(&status.error),
-    })
-}
-
 /// Returns a view in which every field is one cell.
 fn row(status: &FleetStatus, is_table: bool) -> Value {
-    let mut row = view(status);
+    let mut row = derived::json(status);
     let packs = status.packs.iter().map(|(name, version)| format!("{name} {version}"));
     for (field, names) in [
         ("stale_tables", &status.stale_tables),
@@ -73,7 +49,7 @@ pub(super) async fn run(ctx: &Context, args: StatusArgs) -> Result<(), Error> {
             .map_err(|status| explain(&status))?;
     let format = ctx.out.format();
     if format == Format::Json {
-        return ctx.out.json(&all.iter().map(view).collect());
+        return ctx.out.json(&all.iter().map(derived::json).collect());
     }
     for status in all.iter().filter(|status| !status.error.is_empty()) {
         let slug = status.tenant.as_ref().map_or("", |tenant| tenant.slug.as_str());

@@ -17,7 +17,7 @@ use crate::Context;
 use crate::client::args::{ConfigArgs, LimitArgs};
 use crate::client::suggestions::{What, explain_with_suggestions};
 use crate::client::{explain, pages};
-use crate::output::views;
+use crate::output::derived;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -99,7 +99,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             match admin.create_token(request).await {
                 Ok(created) => {
                     let created = created.into_inner();
-                    let mut shown = created.token.as_ref().map_or_else(|| json!({}), views::token);
+                    let mut shown = created.token.as_ref().map_or_else(|| json!({}), derived::json);
                     shown["secret"] = created.secret.as_str().into();
                     ctx.out.hint("this token is shown only once; store it securely:");
                     if created.token.as_ref().is_some_and(|t| ends_early(t, ttl)) {
@@ -131,7 +131,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 tokens
             ) {
                 Ok(found) => {
-                    let rows: Vec<_> = found.iter().map(views::token).collect();
+                    let rows = derived::rows(&found);
                     let columns = [
                         ("ID", "id"),
                         ("NAME", "name"),
@@ -179,7 +179,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 n if n % 86_400 == 0 => format!("people's own tokens last at most {}d", n / 86_400),
                 n => format!("people's own tokens last at most {n}s"),
             };
-            let exceeding = Vec::from_iter(limit.exceeding.iter().map(views::token));
+            let exceeding = derived::rows(&limit.exceeding);
             ctx.out.summary(&text, &json!({ "seconds": limit.seconds, "exceeding": exceeding }))
         }
         Cmd::Revoke { id, cascade } => {
@@ -190,7 +190,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 .into_inner();
             ctx.out.summary(
                 &format!("revoked token {} ({})", revoked.name, revoked.id),
-                &views::token(&revoked),
+                &derived::json(&revoked),
             )
         }
         Cmd::Recover { .. } | Cmd::Delete { .. } => Ok(()),

@@ -3,8 +3,7 @@
 
 use clap::Args;
 use lakewright_api::admin::{
-    ListOperationsRequest, LoadOptions, RuleAnswer, TableOperation, UndoOperationRequest,
-    UndoOperationResponse,
+    ListOperationsRequest, LoadOptions, UndoOperationRequest, UndoOperationResponse,
 };
 use lakewright_proto::{Error, invalid};
 use serde_json::{Value, json};
@@ -12,7 +11,7 @@ use serde_json::{Value, json};
 use crate::client::confirm::confirm;
 use crate::client::lists::notice_limit;
 use crate::client::{Admin, change_interrupted, explain, explain_change};
-use crate::output::{Format, views};
+use crate::output::{Format, derived};
 use crate::{Context, local};
 
 #[derive(Debug, Args)]
@@ -77,15 +76,6 @@ pub(crate) struct ResolveArgs {
     yes: bool,
 }
 
-fn view(of: &TableOperation) -> Value {
-    json!({
-        "id": of.id, "kind": of.kind, "state": of.state, "summary": of.summary,
-        "principal": views::text(&of.principal), "started_at": views::time(&of.started_at),
-        "records": of.records, "withdrawn": of.withdrawn, "runs": of.run_ids,
-        "question": views::text(&of.question), "choices": of.choices,
-    })
-}
-
 pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
     let UndoArgs { table, run, file, redo, list, files, limit, dry_run, yes } = args;
     let admin = ctx.admin().await?;
@@ -95,7 +85,7 @@ pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
         let request = ListOperationsRequest { tenant, table, files, limit, ..Default::default() };
         let found = lakewright_api::whole_list!(admin, list_operations, operations, request)
             .map_err(|s| explain(&s))?;
-        let rows: Vec<Value> = found.get_ref().operations.iter().map(view).collect();
+        let rows = derived::rows(&found.get_ref().operations);
         let columns = [
             ("ID", "id"),
             ("STARTED", "started_at"),
@@ -136,17 +126,9 @@ async fn list_held(ctx: &Context, admin: Admin, table: String) -> Result<(), Err
         .map_err(|s| explain(&s))?
         .into_inner();
     let question = found.question.unwrap_or_default();
-    let answer = |of: &RuleAnswer| {
-        json!({
-            "mode": views::text(&of.mode),
-            "slice": views::text(&of.slice),
-            "effect": of.effect,
-            "rows": of.rows,
-        })
-    };
     let mut rows: Vec<Value> =
-        found.operations.iter().filter(|of| of.state == "held").map(view).collect();
-    rows.iter_mut().for_each(|row| row["answers"] = question.answers.iter().map(answer).collect());
+        found.operations.iter().filter(|of| of.state == "held").map(derived::json).collect();
+    rows.iter_mut().for_each(|row| row["answers"] = derived::json(&question.answers));
     let columns =
         [("ID", "id"), ("FILE", "summary"), ("RECORDS", "records"), ("REASON", "question")];
     ctx.out.list(&rows, &columns, "no held deliveries")?;
@@ -219,11 +201,7 @@ async fn apply(
         request.dry_run = false;
         done = call(ctx, &mut admin, &request).await?;
     }
-    let value = json!({
-        "table": request.table, "operation": done.operation.as_ref().map(view), "dry_run": dry_run,
-        "inserted": done.inserted, "updated": done.updated, "deleted": done.deleted,
-        "unchanged": done.unchanged, "notes": done.notes,
-    });
+    let value = derived::json_with(&done, json!({ "table": request.table, "dry_run": dry_run }));
     if !dry_run {
         Box::pin(local::publish(ctx, admin)).await;
     }

@@ -12,7 +12,7 @@ use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::suggestions::{What, explain_with_suggestions};
 use crate::client::{explain, pages};
-use crate::output::views;
+use crate::output::derived;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -146,7 +146,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                             ctx.tenant_flag(),
                             u.email
                         ),
-                        &views::user(&u),
+                        &derived::json(&u),
                     )
                 }
                 Err(status) => {
@@ -182,7 +182,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 api::InviteUserRequest { tenant, user: email, reset, ..Default::default() };
             let created = admin.invite_user(request).await.map_err(|s| explain(&s))?.into_inner();
             let link = format!("{base}/login?invitation={}", created.secret);
-            let mut shown = views::token(&created.token.unwrap_or_default());
+            let mut shown = derived::json(&created.token.unwrap_or_default());
             shown["url"] = link.as_str().into();
             let end = shown["expires_at"].as_str().unwrap_or_default();
             ctx.out.hint(&format!("send this link to the user; it works once, until {end}"));
@@ -193,7 +193,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             {
                 Ok(found) => {
                     found.iter().for_each(|user| remark_duplicates(ctx, user));
-                    let rows: Vec<_> = found.iter().map(views::user).collect();
+                    let rows = derived::rows(&found);
                     let columns = [
                         ("EMAIL", "email"),
                         ("NAME", "display_name"),
@@ -262,7 +262,7 @@ async fn show(
     match response {
         Ok(u) => {
             remark_duplicates(ctx, u.get_ref());
-            ctx.out.one(&views::user(u.get_ref()))
+            ctx.out.one(&derived::json(u.get_ref()))
         }
         Err(status) => {
             Err(explain_with_suggestions(admin, What::User, &ctx.tenant(), email, status).await)

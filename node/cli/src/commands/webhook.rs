@@ -14,7 +14,7 @@ use super::sink::secret_in;
 use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::{explain, pages};
-use crate::output::views;
+use crate::output::derived;
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Format {
@@ -117,7 +117,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             };
             let created =
                 admin.create_webhook(request).await.map_err(|s| explain(&s))?.into_inner();
-            let mut shown = created.webhook.as_ref().map_or_else(|| json!({}), views::webhook);
+            let mut shown = created.webhook.as_ref().map_or_else(|| json!({}), derived::json);
             if created.secret.is_empty() {
                 return ctx.out.summary(&done, &shown);
             }
@@ -141,7 +141,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ..Default::default()
             };
             let updated = admin.update_webhook(request).await.map_err(|s| explain(&s))?;
-            ctx.out.summary(&done, &views::webhook(updated.get_ref()))
+            ctx.out.summary(&done, &derived::json(updated.get_ref()))
         }
         Cmd::List { limit } => {
             let found = pages!(
@@ -152,7 +152,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 webhooks
             )
             .map_err(|s| explain(&s))?;
-            let rows: Vec<_> = found.iter().map(views::webhook).collect();
+            let rows = derived::rows(&found);
             let columns = [
                 ("NAME", "name"),
                 ("URL", "url"),

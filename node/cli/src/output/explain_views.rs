@@ -1,4 +1,4 @@
-//! Explanations and marts as JSON values.
+//! Explanations as JSON values.
 
 use std::collections::BTreeMap;
 
@@ -6,31 +6,8 @@ use lakewright_api::admin as api;
 use serde_json::value::RawValue;
 use serde_json::{Number, Value, json};
 
+use super::derived;
 use super::views::{text, time};
-
-pub(crate) fn mart(m: &api::Mart) -> Value {
-    json!({
-        "name": m.name, "description": m.description, "pack": m.pack, "grain": m.grain, "stale": m.stale, "built_at": time(&m.built_at),
-        "as_of_date": m.as_of_date, "rows": m.rows, "snapshot": m.snapshot,
-        "took_seconds": m.took.map(|d| d.seconds as f64 + f64::from(d.nanos) / 1e9), "error": text(&m.error),
-        "days": m.days, "reads": m.reads, "waiting": text(&m.waiting),
-        "refresh": text(&m.refresh), "full_reason": text(&m.full_reason), "changed_keys": m.changed_keys,
-    })
-}
-
-pub(crate) fn origin(o: &api::RecordOrigin) -> Value {
-    let text = String::from_utf8_lossy(&o.payload);
-    json!({
-        "address": o.address, "connector": o.connector, "stream": o.stream, "location": o.location, "request_id": o.request_id,
-        "run_id": o.run_id, "bronze_commit": o.bronze_commit, "ingested_at": time(&o.ingested_at), "version": o.version, "pack": o.pack,
-        "payload_bytes": o.payload_bytes, "expired": o.expired, "uploaded_file": o.uploaded_file,
-        "payload": serde_json::from_str::<Value>(&text).unwrap_or_else(|_| json!(text)),
-    })
-}
-
-fn source(s: &api::SourceRow) -> Value {
-    json!({ "table": s.table, "key": s.key, "scope": s.scope, "through": s.through, "origin": s.origin.as_ref().map(origin) })
-}
 
 pub(crate) fn row_change(c: &api::RowChange) -> Value {
     json!({ "change": c.change, "commit": c.commit, "at": time(&c.at), "value": parsed(&c.value_json) })
@@ -49,16 +26,15 @@ pub(crate) fn explanation(e: &api::ExplainResponse) -> Value {
         );
     }
     if let Some(o) = &e.origin {
-        fields.insert("origin".into(), origin(o));
+        fields.insert("origin".into(), derived::json(o));
         fields.insert("history".into(), e.history.iter().map(row_change).collect());
-        let checks = json!({ "is_valid": verdict.is_valid, "failed_rules": verdict.failed_rules, "warnings": verdict.warnings, "flags": verdict.flags });
-        fields.insert("checks".into(), checks);
+        fields.insert("checks".into(), derived::json(&verdict));
     }
     if let Some(m) = &e.mart {
-        fields.insert("mart".into(), mart(m));
+        fields.insert("mart".into(), derived::json(m));
     }
     if e.origin.is_none() {
-        fields.insert("sources".into(), e.sources.iter().map(source).collect());
+        fields.insert("sources".into(), e.sources.iter().map(derived::json).collect());
         fields.insert("notices".into(), json!(e.notices));
     }
     if e.origin.is_none() || !e.contributing_json.is_empty() {

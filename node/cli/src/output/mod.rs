@@ -1,5 +1,6 @@
 //! Table, JSON and CSV output.
 
+pub(crate) mod derived;
 pub(crate) mod errors;
 pub(crate) mod explain_views;
 pub(crate) mod explanation;

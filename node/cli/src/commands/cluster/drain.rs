@@ -1,6 +1,5 @@
 //! Waits until a draining node can be stopped.
 
-use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use lakewright_api::admin::{Member, MemberState};
@@ -15,15 +14,13 @@ const VOTE_TIMEOUT: Duration = Duration::from_secs(30);
 /// The least time between reports of the clients' work, which can change at every poll.
 const REPORT_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Returns the clients' work on a node by kind.
-pub(super) fn counts(member: &Member) -> BTreeMap<&str, u64> {
-    member.in_progress.iter().map(|(kind, count)| (kind.as_str(), *count)).collect()
-}
-
 /// Describes the clients' work on a node, if there is any.
 pub(super) fn in_progress(member: &Member) -> Option<String> {
-    let describe = |(kind, count)| format!("{count} {kind}{}", if count == 1 { "" } else { "s" });
-    let parts: Vec<String> = counts(member).into_iter().map(describe).collect();
+    let parts: Vec<String> = member
+        .in_progress
+        .iter()
+        .map(|(kind, &count)| format!("{count} {kind}{}", if count == 1 { "" } else { "s" }))
+        .collect();
     (!parts.is_empty()).then(|| parts.join(", "))
 }
 
@@ -43,7 +40,7 @@ pub(super) async fn wait(ctx: &Context, node: u64, timeout: Duration) -> Result<
         "node": node,
         "drained": true,
         "needed_for_quorum": member.needed_for_quorum,
-        "in_progress": counts(&member),
+        "in_progress": member.in_progress,
     });
     ctx.out.summary(&format!("node {node} has no work left and can be stopped"), &outcome)
 }

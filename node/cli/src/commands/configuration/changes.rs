@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use lakewright_api::admin::{ConfigurationAction, ConfigurationChange};
-use serde_json::{Value, json};
 use similar::TextDiff;
 
 /// The unchanged lines that are shown around a changed one.
@@ -11,16 +10,16 @@ const CONTEXT: usize = 3;
 /// After this time, the rest of a text is shown as replaced.
 const COMPARISON_TIME: Duration = Duration::from_secs(1);
 
-fn words(change: &ConfigurationChange) -> (char, &'static str) {
+fn mark(change: &ConfigurationChange) -> char {
     match change.action() {
-        ConfigurationAction::Create => ('+', "create"),
-        ConfigurationAction::Delete => ('-', "delete"),
-        ConfigurationAction::Update | ConfigurationAction::Unspecified => ('~', "update"),
+        ConfigurationAction::Create => '+',
+        ConfigurationAction::Delete => '-',
+        ConfigurationAction::Update | ConfigurationAction::Unspecified => '~',
     }
 }
 
 pub(super) fn heading(change: &ConfigurationChange) -> String {
-    format!("{} {} {}", words(change).0, change.kind, change.name).trim_end().to_owned()
+    format!("{} {} {}", mark(change), change.kind, change.name).trim_end().to_owned()
 }
 
 /// Returns the heading, the lines that differ and the notes.
@@ -42,16 +41,5 @@ pub(super) fn lines(change: &ConfigurationChange) -> Vec<String> {
 
 /// Counts the changes that create, update and delete.
 pub(super) fn counts(changes: &[ConfigurationChange]) -> [usize; 3] {
-    ['+', '~', '-'].map(|mark| changes.iter().filter(|change| words(change).0 == mark).count())
-}
-
-pub(super) fn json(change: &ConfigurationChange) -> Value {
-    json!({
-        "action": words(change).1,
-        "kind": change.kind,
-        "name": change.name,
-        "before": change.before,
-        "after": change.after,
-        "notes": change.notes,
-    })
+    ['+', '~', '-'].map(|sign| changes.iter().filter(|change| mark(change) == sign).count())
 }

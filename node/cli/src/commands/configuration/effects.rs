@@ -4,10 +4,8 @@ use indicatif::HumanCount;
 use lakewright_api::admin::{
     ConfigurationEffects, EntityDiff, MartDiff, MetricDiff, PackPlanAction, PackPlanEntry,
 };
-use serde_json::{Value, json};
 
-use crate::commands::pack::{pack_diff, plan};
-use crate::output::views;
+use crate::commands::pack::plan;
 
 pub(super) fn lines(effects: &ConfigurationEffects) -> Vec<String> {
     let mut rebuilt = Vec::from_iter(effects.tables.iter().filter_map(table));
@@ -30,19 +28,6 @@ pub(super) fn lines(effects: &ConfigurationEffects) -> Vec<String> {
         all.extend(own.iter().map(|line| format!("  {line}")));
     }
     all
-}
-
-pub(super) fn json(effects: &ConfigurationEffects) -> Value {
-    json!({
-        "access": effects.access,
-        "tables": Vec::from_iter(effects.tables.iter().map(views::plan)),
-        "definitions": Vec::from_iter(effects.definitions.iter().map(plan::json)),
-        "entities": Vec::from_iter(effects.entities.iter().map(pack_diff::entity)),
-        "marts": Vec::from_iter(effects.marts.iter().map(pack_diff::mart)),
-        "metrics": Vec::from_iter(effects.metrics.iter().map(pack_diff::metric)),
-        "notices": effects.notices,
-        "figures_withheld": effects.figures_withheld,
-    })
 }
 
 fn table(entry: &PackPlanEntry) -> Option<String> {

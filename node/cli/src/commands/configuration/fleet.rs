@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::{changes, effects};
 use crate::Context;
 use crate::client::{connection_lost, explain};
-use crate::output::{Format, views};
+use crate::output::{Format, derived, views};
 
 const INTERRUPTED: &str = "apply the file again to continue";
 
@@ -79,8 +79,8 @@ fn view(tenant: &FleetProgress) -> Value {
         "tenant": tenant.tenant,
         "wave": (tenant.wave > 0).then_some(tenant.wave),
         "state": views::word(tenant.state().as_str_name(), "FLEET_STATE_"),
-        "changes": Vec::from_iter(plan.changes.iter().map(changes::json)),
-        "effects": plan.effects.as_ref().map(effects::json),
+        "changes": derived::json(&plan.changes),
+        "effects": derived::json(&plan.effects),
         "warnings": plan.warnings,
         "error": views::text(&tenant.error),
     })

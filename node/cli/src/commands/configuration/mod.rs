@@ -19,7 +19,7 @@ use serde_json::json;
 
 use crate::Context;
 use crate::client::explain;
-use crate::output::Format;
+use crate::output::{Format, derived};
 
 /// The reason of the error that `--detailed-exitcode` asks for.
 pub(crate) const DRIFT: &str = "configuration_drift";
@@ -175,18 +175,11 @@ async fn apply_directory(
 }
 
 fn print(ctx: &Context, response: &ApplyConfigurationResponse, is_plan: bool) -> Result<(), Error> {
-    let ApplyConfigurationResponse { changes: all, fingerprint, effects, warnings } = response;
-    let rows = Vec::from_iter(all.iter().map(changes::json));
+    let ApplyConfigurationResponse { changes: all, fingerprint, effects, .. } = response;
     match ctx.out.format() {
-        Format::Json => {
-            return ctx.out.json(&json!({
-                "changes": rows,
-                "fingerprint": fingerprint,
-                "effects": effects.as_ref().map(effects::json),
-                "warnings": warnings,
-            }));
-        }
+        Format::Json => return ctx.out.json(&derived::json(response)),
         Format::Csv | Format::SafeCsv => {
+            let rows = derived::rows(all);
             return ctx.out.list(&rows, &["action", "kind", "name"].map(|own| (own, own)), "");
         }
         Format::Table if all.is_empty() => {

@@ -1,13 +1,13 @@
 //! `lakewright hold`.
 
 use clap::Subcommand;
-use lakewright_api::admin::{CreateHoldRequest, Hold, ListHoldsRequest, ReleaseHoldRequest};
+use lakewright_api::admin::{CreateHoldRequest, ListHoldsRequest, ReleaseHoldRequest};
 use lakewright_proto::Error;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::Context;
 use crate::client::explain;
-use crate::output::views;
+use crate::output::derived;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -34,11 +34,6 @@ pub(crate) enum Cmd {
     },
 }
 
-fn view(hold: &Hold) -> Value {
-    let placed_at = views::time(&hold.placed_at);
-    json!({ "name": hold.name, "scope": hold.scope, "reason": hold.reason, "placed_at": placed_at })
-}
-
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let tenant = ctx.tenant();
@@ -48,13 +43,13 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let table = table.unwrap_or_default();
             let request = CreateHoldRequest { tenant, name, table, subjects, reason, request_id };
             let hold = admin.create_hold(request).await.map_err(|s| explain(&s))?.into_inner();
-            ctx.out.summary(&format!("placed legal hold {}", hold.name), &view(&hold))
+            ctx.out.summary(&format!("placed legal hold {}", hold.name), &derived::json(&hold))
         }
         Cmd::List => {
             let request = ListHoldsRequest { tenant, ..Default::default() };
             let found = lakewright_api::whole_list!(admin, list_holds, holds, request)
                 .map_err(|s| explain(&s))?;
-            let rows: Vec<_> = found.get_ref().holds.iter().map(view).collect();
+            let rows = derived::rows(&found.get_ref().holds);
             let columns = [
                 ("NAME", "name"),
                 ("SCOPE", "scope"),

@@ -3,12 +3,12 @@
 use clap::{Args, Subcommand};
 use lakewright_api::admin::{ExpireDataRequest, ExpiredData, GetLifecyclePolicyRequest};
 use lakewright_proto::Error;
-use serde_json::json;
 
 use super::policy::{self, Periods, days};
 use crate::Context;
 use crate::client::confirm::confirm;
 use crate::client::explain;
+use crate::output::derived;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -66,13 +66,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             ExpireDataRequest { tenant, dry_run, change, after_days: 0, ..Default::default() }
         }
     };
-    let row = |t: &ExpiredData| {
-        json!({
-            "table": t.table, "rows": t.rows, "files": t.files, "bytes": t.bytes, "hold": t.hold,
-            "undecided": t.undecided,
-        })
-    };
-    let rows: Vec<_> = expire(ctx, request).await?.iter().map(row).collect();
+    let rows = derived::rows(&expire(ctx, request).await?);
     let columns = [
         ("TABLE", "table"),
         ("ROWS", "rows"),

@@ -1,13 +1,12 @@
 //! `lakewright storage scrub`.
 
 use clap::Args;
-use lakewright_api::admin::{GetScrubRequest, RunScrubRequest, ScrubFault, ScrubPass};
+use lakewright_api::admin::{GetScrubRequest, RunScrubRequest, ScrubPass};
 use lakewright_proto::{Error, ErrorCode};
-use serde_json::{Value, json};
 
 use crate::Context;
 use crate::client::explain;
-use crate::output::{bytes, views};
+use crate::output::{bytes, derived, views};
 
 #[derive(Clone, Copy, Debug, Args)]
 pub(crate) struct ScrubArgs {
@@ -35,7 +34,7 @@ pub(super) async fn run(ctx: &Context, args: ScrubArgs) -> Result<(), Error> {
     let pass = stream.map_err(|s| explain(&s))?.into_inner().message().await;
     let stopped = || Error::new(ErrorCode::Unavailable, "the node stopped during the scrub");
     let pass = pass.map_err(|s| explain(&s))?.ok_or_else(stopped)?;
-    ctx.out.summary(&describe(&pass), &pass_json(&pass))?;
+    ctx.out.summary(&describe(&pass), &derived::json(&pass))?;
     if pass.faulty_objects > 0 {
         let why = "the lake has missing or damaged objects; see system.damaged_objects";
         return Err(Error::new(ErrorCode::DataLoss, why));
@@ -48,16 +47,13 @@ async fn status(ctx: &Context) -> Result<(), Error> {
     let status = status.map_err(|s| explain(&s))?.into_inner();
     let line = |label: &str, pass: &Option<ScrubPass>| match pass {
         Some(pass) => {
-            let at = json!(views::time(&pass.updated_at));
+            let at = views::time(&pass.updated_at);
             format!("{label}, as of {}: {}", at.as_str().unwrap_or_default(), describe(pass))
         }
         None => format!("{label}: none"),
     };
     let lines = [line("current pass", &status.current), line("last pass", &status.last)];
-    let value = json!({
-        "current": status.current.as_ref().map(pass_json),
-        "last": status.last.as_ref().map(pass_json),
-    });
+    let value = derived::json(&status);
     ctx.out.summary(&lines.join("\n"), &value)
 }
 
@@ -73,14 +69,4 @@ fn describe(pass: &ScrubPass) -> String {
         lines.push(format!("only the first {} are listed", pass.faults.len()));
     }
     lines.join("\n")
-}
-
-fn pass_json(pass: &ScrubPass) -> Value {
-    let fault = |f: &ScrubFault| json!({ "path": f.path, "kind": f.kind, "fault": f.fault });
-    json!({
-        "started_at": views::time(&pass.started_at), "updated_at": views::time(&pass.updated_at),
-        "objects": pass.objects, "cold_objects": pass.cold_objects, "requests": pass.requests,
-        "bytes": pass.bytes, "faulty_objects": pass.faulty_objects,
-        "faults": pass.faults.iter().map(fault).collect::<Vec<_>>(),
-    })
 }

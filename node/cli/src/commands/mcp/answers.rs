@@ -10,10 +10,9 @@ use serde_json::{Value, json};
 use super::brief::{TEXT_CHARS, brief, clip_text};
 use super::tools::Arguments;
 use crate::client::explain;
-use crate::commands::metric::compare;
 use crate::commands::report::view::{self, Reading};
 use crate::commands::rows::{self, Rows};
-use crate::output::explain_views;
+use crate::output::{derived, explain_views};
 
 /// Maximum bytes of the rows of an answer.
 const MAX_BYTES: usize = 256 << 10;
@@ -198,7 +197,7 @@ impl Assistant {
         let admin = self.to.admin.clone().admin();
         let found =
             compare_question(admin, String::new(), &mut ask, args.limit(DEFAULT_ITEMS)).await;
-        let mut answer = compare::view(&found.map_err(|s| explain(&s))?);
+        let mut answer = derived::json(&found.map_err(|s| explain(&s))?);
         answer["freshness"] = self.freshness(&ask.statement()?).await?;
         Ok((described(answer, &ask, notices), ask.question.address(), Vec::new()))
     }

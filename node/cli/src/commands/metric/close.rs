@@ -7,11 +7,11 @@ use lakewright_api::admin as pb;
 use lakewright_proto::{Error, ErrorCode};
 use serde_json::{Value, json};
 
-use super::why::{instant, or_null};
+use super::why::instant;
 use crate::Context;
 use crate::client::confirm::confirm;
 use crate::client::explain;
-use crate::output::Format;
+use crate::output::{Format, derived};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
@@ -164,13 +164,7 @@ fn heading(closing: &pb::Closing) -> Value {
 }
 
 fn show(ctx: &Context, closing: &pb::Closing, mut heading: Value) -> Result<(), Error> {
-    let figure = |f: &pb::ClosedFigure| {
-        json!({
-            "metric": f.metric, "value": or_null(&f.value), "restated": f.restated,
-            "current": or_null(&f.current), "change": or_null(&f.change), "why": or_null(&f.why),
-        })
-    };
-    let figures: Vec<Value> = closing.figures.iter().map(figure).collect();
+    let figures = derived::rows(&closing.figures);
     if ctx.out.format() == Format::Json {
         heading["figures"] = figures.into();
         return ctx.out.json(&heading);

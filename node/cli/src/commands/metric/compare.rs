@@ -4,12 +4,11 @@ use lakewright_api::admin as pb;
 use lakewright_console::compare_question;
 use lakewright_metrics::question::{Comparison, Question};
 use lakewright_proto::Error;
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::why::or_null;
 use crate::Context;
 use crate::client::explain;
-use crate::output::Format;
+use crate::output::{Format, derived};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
@@ -46,9 +45,9 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     ctx.out.hint(&ask.words());
     found.notices.iter().for_each(|notice| ctx.out.notice(notice));
     if ctx.out.format() == Format::Json {
-        return ctx.out.json(&view(&found));
+        return ctx.out.json(&derived::json(&found));
     }
-    let mut rows: Vec<Value> = found.contributors.iter().map(contributor).collect();
+    let mut rows = derived::rows(&found.contributors);
     for row in &mut rows {
         let null = |name: &String| if found.masked.contains(name) { "(hidden)" } else { "(null)" };
         let values = found.by.iter().map(|name| row["key"][name].as_str().unwrap_or(null(name)));
@@ -79,22 +78,4 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
         ("CONTRIBUTION", "contribution"),
     ];
     ctx.out.list(&rows, &columns, "")
-}
-
-pub(crate) fn view(found: &pb::MetricComparison) -> Value {
-    let rows: Vec<Value> = found.contributors.iter().map(contributor).collect();
-    json!({
-        "metric": found.metric, "from": found.from_condition, "to": found.to_condition,
-        "by": found.by, "before": or_null(&found.before), "after": or_null(&found.after),
-        "change": found.change, "contributors": rows, "other_groups": found.other_groups,
-        "other": found.other, "unattributed": found.unattributed, "notices": found.notices,
-    })
-}
-
-fn contributor(group: &pb::MetricContributor) -> Value {
-    json!({
-        "key": serde_json::from_str::<Value>(&group.key_json).unwrap_or_default(),
-        "before": or_null(&group.before), "after": or_null(&group.after),
-        "contribution": group.contribution,
-    })
 }

@@ -2,7 +2,7 @@
 
 mod calendar;
 mod close;
-pub(super) mod compare;
+mod compare;
 mod definitions;
 mod query;
 mod why;

@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 
 use crate::Context;
 use crate::client::explain;
-use crate::output::Format;
+use crate::output::{Format, derived};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
@@ -48,12 +48,10 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     let change = response.map_err(|status| explain(&status))?.into_inner();
     change.notices.iter().for_each(|notice| ctx.out.notice(notice));
     match ctx.out.format() {
-        Format::Json => ctx.out.json(&json!({
-            "metric": change.metric, "since": instant(change.since), "until": instant(change.until),
-            "before": or_null(&change.before), "after": or_null(&change.after),
-            "change": or_null(&change.change),
-            "parts": change.parts.iter().map(part_json).collect::<Vec<_>>(),
-        })),
+        Format::Json => ctx.out.json(&derived::json_with(
+            &change,
+            json!({ "since": instant(change.since), "until": instant(change.until) }),
+        )),
         Format::Table => print(ctx, &change),
         Format::Csv | Format::SafeCsv => {
             ctx.out.list(&change.parts.iter().flat_map(lines).collect::<Vec<_>>(), &COLUMNS, "")
@@ -63,7 +61,8 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
 
 fn print(ctx: &Context, change: &pb::MetricChange) -> Result<(), Error> {
     let moved = |values: [&String; 3]| {
-        let [before, after, change] = values.map(|value| or_null(value).unwrap_or("null"));
+        let [before, after, change] =
+            values.map(|value| if value.is_empty() { "null" } else { value.as_str() });
         format!("from {before} to {after}, a change of {change}")
     };
     let total = moved([&change.before, &change.after, &change.change]);
@@ -109,33 +108,6 @@ fn lines(part: &pb::MetricPartChange) -> Vec<Value> {
 
 fn key(row: &pb::MetricRowChange) -> Map<String, Value> {
     serde_json::from_str(&row.key_json).unwrap_or_default()
-}
-
-fn part_json(part: &pb::MetricPartChange) -> Value {
-    let record = |r: &pb::MetricSourceRecord| {
-        json!({
-            "table": r.table, "scope": r.scope, "key": r.key, "cause": or_null(&r.cause),
-            "address": r.address, "bytes_sql": r.bytes_sql,
-        })
-    };
-    let row = |row: &pb::MetricRowChange| {
-        json!({
-            "key": key(row), "before": or_null(&row.before), "after": or_null(&row.after),
-            "amount": or_null(&row.amount), "cause": row.cause,
-            "records": row.records.iter().map(record).collect::<Vec<_>>(),
-        })
-    };
-    json!({
-        "expression": part.expression, "before": or_null(&part.before),
-        "after": or_null(&part.after), "change": or_null(&part.change), "additive": part.additive,
-        "rows": part.rows.iter().map(row).collect::<Vec<_>>(),
-        "remaining_rows": part.remaining_rows, "remainder": or_null(&part.remainder),
-    })
-}
-
-/// The API represents null as an empty string.
-pub(super) fn or_null(text: &str) -> Option<&str> {
-    (!text.is_empty()).then_some(text)
 }
 
 /// Formats an instant without rounding, so that it can be passed to `known_at`.

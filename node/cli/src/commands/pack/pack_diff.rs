@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use indicatif::HumanCount;
 use lakewright_api::admin::{
-    ColumnNumbers, DiffPackReport, DiffPackRequest, EntityDiff, MartDiff, MetricDiff, RowDiff,
+    ColumnNumbers, DiffPackReport, DiffPackRequest, EntityDiff, MartDiff, RowDiff,
 };
 use lakewright_proto::{Error, ErrorCode};
 use serde_json::{Value, json};
@@ -13,7 +13,7 @@ use tonic::Status;
 use crate::Context;
 use crate::client::{Admin, explain};
 use crate::commands::pack;
-use crate::output::{Format, table, views};
+use crate::output::{Format, derived, table};
 
 /// Runs the comparison and prints its report. The outer error means that the node rejected the
 /// request.
@@ -67,12 +67,6 @@ pub(crate) async fn diff(
 }
 
 fn show(ctx: &Context, report: &DiffPackReport) -> Result<(), Error> {
-    let value = json!({
-        "pinned": views::text(&report.pinned), "pack": report.pack,
-        "entities": report.entities.iter().map(entity).collect::<Vec<_>>(), "marts": report.marts.iter().map(mart).collect::<Vec<_>>(),
-        "metrics": report.metrics.iter().map(metric).collect::<Vec<_>>(),
-        "definitions": report.definitions.iter().map(pack::plan::json).collect::<Vec<_>>(),
-    });
     report.notices.iter().for_each(|notice| ctx.out.notice(notice));
     // The report has the other marts, and all that a first version defines would be noise.
     for change in report.definitions.iter().filter(|_| !report.pinned.is_empty()) {
@@ -81,7 +75,7 @@ fn show(ctx: &Context, report: &DiffPackReport) -> Result<(), Error> {
         }
     }
     match ctx.out.format() {
-        Format::Json => ctx.out.json(&value),
+        Format::Json => ctx.out.json(&derived::json(report)),
         Format::Csv | Format::SafeCsv => {
             let rows: Vec<Value> = report
                 .entities
@@ -116,7 +110,7 @@ pub(crate) fn text(report: &DiffPackReport) -> String {
         ));
     }
     if !report.metrics.is_empty() {
-        let rows: Vec<Value> = report.metrics.iter().map(metric).collect();
+        let rows = derived::rows(&report.metrics);
         let mut columns = vec![
             ("METRIC", "metric"),
             ("CLOSED MONTH", "month"),
@@ -132,13 +126,6 @@ pub(crate) fn text(report: &DiffPackReport) -> String {
         return "no changes: both versions produce the same rows and quality results".to_owned();
     }
     parts.join("\n\n")
-}
-
-pub(crate) fn metric(m: &MetricDiff) -> Value {
-    json!({
-        "metric": m.metric, "month": views::text(&m.month), "before": views::text(&m.before),
-        "after": views::text(&m.after), "failed": views::text(&m.failed),
-    })
 }
 
 fn entity_text(e: &EntityDiff) -> String {
@@ -188,7 +175,7 @@ fn entity_text(e: &EntityDiff) -> String {
             e.table
         ));
     }
-    let rules: Vec<Value> = e.rules.iter().map(rule).collect();
+    let rules = derived::rows(&e.rules);
     if !rules.is_empty() {
         let columns = [
             ("RULE", "rule"),
@@ -224,44 +211,6 @@ fn cells(e: &EntityDiff, r: &RowDiff) -> Vec<Value> {
         return vec![cell("", &None, &None)];
     }
     r.values.iter().map(|v| cell(&v.column, &v.before, &v.after)).collect()
-}
-
-fn rule(r: &lakewright_api::admin::RuleDiff) -> Value {
-    json!({
-        "rule": r.rule, "verdict": r.verdict, "before": r.before, "after": r.after, "newly": r.newly, "newly_keys": r.newly_keys,
-        "no_longer": r.no_longer, "no_longer_keys": r.no_longer_keys,
-        "keys": r.newly_keys.iter().map(|k| format!("+{k}")).chain(r.no_longer_keys.iter().map(|k| format!("-{k}"))).collect::<Vec<_>>(),
-    })
-}
-
-pub(crate) fn entity(e: &EntityDiff) -> Value {
-    let row = |r: &RowDiff| {
-        let values = r
-            .values
-            .iter()
-            .map(|v| json!({ "column": v.column, "before": v.before, "after": v.after }));
-        json!({ "kind": r.kind, "key": r.key, "key_scope": r.key_scope, "values": values.collect::<Vec<_>>() })
-    };
-    let columns: serde_json::Map<_, _> =
-        e.columns.iter().map(|c| (c.column.clone(), c.rows.into())).collect();
-    json!({
-        "entity": e.entity, "table": e.table, "refused": views::text(&e.refused), "rebuilt": e.rebuilt, "looked_up": e.looked_up, "records": e.records, "of": e.of,
-        "rows_before": e.rows_before, "rows_after": e.rows_after, "added": e.added, "vanished": e.vanished, "changed": e.changed,
-        "compared": e.compared, "columns": columns, "rows": e.rows.iter().map(row).collect::<Vec<_>>(),
-        "rules": e.rules.iter().map(rule).collect::<Vec<_>>(), "accepted_before": e.accepted_before, "accepted_after": e.accepted_after,
-        "rejected_before": e.rejected_before, "rejected_after": e.rejected_after,
-    })
-}
-
-pub(crate) fn mart(m: &MartDiff) -> Value {
-    let numbers = |n: &Option<ColumnNumbers>| {
-        n.as_ref().map(
-            |n| json!({ "filled": n.filled, "sum": n.sum, "least": n.least, "largest": n.largest }),
-        )
-    };
-    let columns: Vec<Value> =
-        m.columns.iter().map(|c| json!({ "column": c.column, "before": numbers(&c.before), "after": numbers(&c.after) })).collect();
-    json!({ "mart": m.mart, "failed": views::text(&m.failed), "rows_before": m.rows_before, "rows_after": m.rows_after, "columns": columns })
 }
 
 /// Returns a line for the mart's row count and one for each column whose statistics changed.

@@ -5,20 +5,13 @@ use lakewright_proto::Error;
 use serde_json::{Value, json};
 
 use crate::Context;
-use crate::output::views;
+use crate::output::derived;
 
 /// Describes a change in one line.
 pub(crate) fn describe(change: &DefinitionChange) -> String {
     let DefinitionChange { kind, name, action, reason, .. } = change;
     let why = if reason.is_empty() { String::new() } else { format!(" ({reason})") };
     format!("{action} {kind} {name}{why}")
-}
-
-pub(crate) fn json(change: &DefinitionChange) -> Value {
-    json!({
-        "kind": change.kind, "name": change.name, "action": change.action,
-        "reason": views::text(&change.reason), "indirect": change.indirect,
-    })
 }
 
 /// Prints a plan, with a row for each definition that differs from that of the pinned version.
@@ -33,7 +26,7 @@ pub(super) fn show_planned(ctx: &Context, planned: &PlanPackResponse) -> Result<
             notices.push(format!("pinning will {}", describe(change)));
         } else if !is_first && planned.plan.iter().all(|refused| refused.entity != entity) {
             let reason = change.reason.clone();
-            let mut row = views::plan(&PackPlanEntry { entity, reason, ..Default::default() });
+            let mut row = derived::json(&PackPlanEntry { entity, reason, ..Default::default() });
             row["action"] = json!(change.action);
             rows.push(row);
         }
@@ -49,7 +42,7 @@ pub(super) fn show(
     notices: &[String],
 ) -> Result<(), Error> {
     notices.iter().for_each(|notice| ctx.out.remark(notice));
-    let rows: Vec<_> = plan.iter().map(views::plan).chain(more).collect();
+    let rows: Vec<_> = plan.iter().map(derived::json).chain(more).collect();
     ctx.out.list(
         &rows,
         &[
