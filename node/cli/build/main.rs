@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::{env, fs};
 
-use messages::{HIDDEN, MESSAGES, Rule};
+use messages::{ADJUSTED, HIDDEN, PLAIN, Rule};
 use protox::Compiler;
 use protox::prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 
@@ -19,7 +19,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed={DEFINITIONS}/admin.proto");
     let pool = Compiler::new([DEFINITIONS])?.open_file("admin.proto")?.descriptor_pool();
     let mut code = String::new();
-    for (name, rules) in MESSAGES {
+    let plain = PLAIN.split_whitespace().map(|name| (name, [].as_slice()));
+    for (name, rules) in plain.chain(ADJUSTED.iter().copied()) {
         let message = pool.get_message_by_name(&format!("lakewright.admin.v1.{name}"));
         let body = body(&message.ok_or(format!("the API has no message {name}"))?, rules)?;
         writeln!(

@@ -37,22 +37,23 @@ impl Rule {
 /// The fields that serve API clients and the console.
 pub(crate) const HIDDEN: [&str; 2] = ["advice", "etag"];
 
-pub(crate) const MESSAGES: &[(&str, &[Rule])] = &[
+/// The messages that follow the conventions without exception.
+pub(crate) const PLAIN: &str = "
+    ApplyConfigurationResponse BackupVerification Broken Bucket ColumnNumbers CompactTableResponse
+    ConfigurationChange ConfigurationEffects ExpiredData Hold LanceDataset LayerSummary
+    LineageEdge LineageNode MailResult MailServer MartColumnDiff MissingField Outcomes Pack Plan
+    QualityScore RaftState RecordVerdict ReplayDeadLettersResponse RowDiff RunCounts RunningQuery
+    ScrubFault ScrubPass ScrubStatus SubjectErasureMatch SubjectErasureRecords
+    SubjectErasureTable UndoOperationResponse UnnamedField ValueDiff WalkLineageResponse";
+
+pub(crate) const ADJUSTED: &[(&str, &[Rule])] = &[
     ("Alert", &[Null("connector_id run_id")]),
     ("AlterTableResponse", &[Rename("table_id", "id")]),
-    ("ApplyConfigurationResponse", &[]),
     ("AuditEntry", &[Null("tenant refused changes")]),
     ("Backup", &[Null("sha256")]),
-    ("BackupVerification", &[]),
-    ("Broken", &[]),
-    ("Bucket", &[]),
     ("ClockStatus", &[Null("problem")]),
     ("ClosedFigure", &[Null("value current change why"), Omit("previous")]),
     ("Column", &[Omit("is_json")]),
-    ("ColumnNumbers", &[]),
-    ("CompactTableResponse", &[]),
-    ("ConfigurationChange", &[]),
-    ("ConfigurationEffects", &[]),
     ("Connector", &[Parse("config_json"), Omit("recent_runs credentials failure"), Compute]),
     (
         "DeadLetter",
@@ -62,12 +63,11 @@ pub(crate) const MESSAGES: &[(&str, &[Rule])] = &[
         ],
     ),
     ("DefinitionChange", &[Null("reason")]),
+    ("DeletedTable", &[Rename("kept_until", "expires_at"), Omit("children"), Compute]),
     ("DiffPackReport", &[Null("pinned")]),
     ("EntityDiff", &[Null("refused"), Omit("columns"), Compute]),
     ("EntityDrift", &[Omit("unnamed missing"), Compute]),
-    ("ExpiredData", &[]),
     ("FleetStatus", &[Null("error"), Omit("tenant"), Compute]),
-    ("Hold", &[]),
     ("IcebergTable", &[Null("path metadata_location version error")]),
     ("IdentityProvider", &[Omit("mappings")]),
     (
@@ -79,16 +79,9 @@ pub(crate) const MESSAGES: &[(&str, &[Rule])] = &[
             Omit("damage held held_records held_table"),
         ],
     ),
-    ("LanceDataset", &[]),
-    ("LayerSummary", &[]),
     ("LedgerEntry", &[Flatten("outcomes")]),
-    ("LineageEdge", &[]),
-    ("LineageNode", &[]),
-    ("MailResult", &[]),
-    ("MailServer", &[]),
     ("Mailing", &[Rename("schedule_text", "schedule"), Omit("schedule problem")]),
     ("Mart", &[Null("error waiting refresh full_reason"), Rename("took", "took_seconds")]),
-    ("MartColumnDiff", &[]),
     ("MartDiff", &[Null("failed")]),
     ("Member", &[Omit("report_pending")]),
     ("MetricChange", &[Null("before after change"), Omit("since until")]),
@@ -109,38 +102,21 @@ pub(crate) const MESSAGES: &[(&str, &[Rule])] = &[
         &[Null("before after amount"), Parse("key_json"), Rename("key_json", "key")],
     ),
     ("MetricSourceRecord", &[Null("cause")]),
-    ("MissingField", &[]),
     ("Node", &[Null("zone"), Omit("dead_nodes"), Compute]),
-    ("Outcomes", &[]),
-    ("Pack", &[]),
     ("PackPlanEntry", &[Null("reason"), Compute]),
     ("PlaceStatus", &[Null("notice")]),
-    ("Plan", &[]),
     ("QualityResult", &[Null("source_key")]),
-    ("QualityScore", &[]),
-    ("RaftState", &[]),
     ("RecordOrigin", &[Omit("payload_format"), Compute]),
-    ("RecordVerdict", &[]),
-    ("ReplayDeadLettersResponse", &[]),
-    ("RowDiff", &[]),
     ("RuleAnswer", &[Null("mode slice")]),
     ("RuleDiff", &[Compute]),
-    ("RunCounts", &[]),
-    ("RunningQuery", &[]),
     ("Schedule", &[Null("last_error")]),
-    ("ScrubFault", &[]),
-    ("ScrubPass", &[]),
-    ("ScrubStatus", &[]),
     ("Shard", &[Null("position")]),
     ("Sink", &[Null("last_error")]),
     ("SourceComparison", &[Omit("error lost approximated")]),
     ("SourceRow", &[Omit("columns")]),
     ("Stream", &[Omit("source_name table table_exists")]),
     ("SubjectErasure", &[Null("waiting_for reference")]),
-    ("SubjectErasureMatch", &[]),
     ("SubjectErasurePlan", &[Null("refusal")]),
-    ("SubjectErasureRecords", &[]),
-    ("SubjectErasureTable", &[]),
     ("SyncProgress", &[Null("error")]),
     ("SyncedStream", &[Null("error")]),
     ("SyncedTable", &[Null("error")]),
@@ -154,10 +130,6 @@ pub(crate) const MESSAGES: &[(&str, &[Rule])] = &[
     ("Tenant", &[Null("pack"), Rename("plan_name", "plan")]),
     ("TenantUsage", &[Omit("plan"), Compute]),
     ("Token", &[Null("user kind parent_id"), Compute]),
-    ("UndoOperationResponse", &[]),
-    ("UnnamedField", &[]),
     ("User", &[Show("etag")]),
-    ("ValueDiff", &[]),
-    ("WalkLineageResponse", &[]),
     ("Webhook", &[Null("last_error"), Omit("kinds"), Compute]),
 ];

@@ -13,7 +13,7 @@ use crate::Context;
 use crate::client::args::LimitArgs;
 use crate::client::suggestions::{What, explain_with_suggestions};
 use crate::client::{explain, pages};
-use crate::output::{Format, bytes, derived, views};
+use crate::output::{Format, bytes, derived};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -119,7 +119,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let request = api::ListDeletedTablesRequest { tenant, ..Default::default() };
             let found = lakewright_api::whole_list!(admin, list_deleted_tables, tables, request);
             let found = found.map_err(|status| explain(&status))?.into_inner().tables;
-            let rows: Vec<_> = found.iter().map(deleted_json).collect();
+            let rows = derived::rows(&found);
             let columns = [
                 ("TABLE", "table"),
                 ("ROWS", "rows"),
@@ -239,17 +239,6 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
     };
     Err(explain_with_suggestions(&admin, What::Table, &tenant, &table, status).await)
-}
-
-fn deleted_json(t: &api::DeletedTable) -> serde_json::Value {
-    json!({
-        "id": t.id,
-        "table": t.table,
-        "rows": t.rows,
-        "deleted_at": views::time(&t.deleted_at),
-        "expires_at": views::time(&t.kept_until),
-        "children": Vec::from_iter(t.children.iter().map(|child| &child.table)),
-    })
 }
 
 fn published(ctx: &Context, tables: &[api::IcebergTable]) -> Result<(), Error> {

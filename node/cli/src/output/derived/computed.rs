@@ -19,6 +19,12 @@ impl Computed for api::Connector {
     }
 }
 
+impl Computed for api::DeletedTable {
+    fn computed(&self) -> Value {
+        json!({ "children": Vec::from_iter(self.children.iter().map(|child| &child.table)) })
+    }
+}
+
 impl Computed for api::EntityDiff {
     fn computed(&self) -> Value {
         let columns = self.columns.iter().map(|count| (count.column.as_str(), count.rows));
