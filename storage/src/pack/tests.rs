@@ -212,6 +212,23 @@ fn reports_unreadable_and_empty_packs() {
 }
 
 #[test]
+fn a_type_that_a_comma_splits_is_shown_in_quotes() {
+    let pack = |kind: &str| {
+        format!(
+            "pack: a\nentities:\n  - name: A\n    table: a\n    streams: [a]\n    \
+             key: {{path: $.id}}\n    fields:\n      - {{name: n, type: {kind}, from: $.n}}\n"
+        )
+    };
+    for kind in ["decimal(30,2)", "decimal(30, 2)"] {
+        let expected = "entities.yaml:8: within braces, a comma ends a value that has no quotes; \
+                        write type: 'decimal(30,2)'";
+        assert!(errors(&pack(kind)).contains(expected), "{}", errors(&pack(kind)));
+    }
+    assert!(errors(&pack("int64, pi")).contains("unknown field `pi`"));
+    assert!(parse(&pack("'decimal(30,2)'")).is_ok());
+}
+
+#[test]
 fn paths_round_trip() {
     for good in [
         "$.A",

@@ -260,7 +260,7 @@ impl Validator<'_> {
                 let message = e.to_string();
                 // Serde quotes the unknown key first, in backticks.
                 let near = message.split('`').nth(1).unwrap_or_default().to_owned();
-                self.error(&near, message);
+                self.error(&near, split_value(value, &near).unwrap_or(message));
                 None
             }
         }
@@ -484,4 +484,17 @@ impl Validator<'_> {
         }
         Some(path)
     }
+}
+
+/// Explains a key that is really the rest of a value, as `2)` is in `{type: decimal(30,2)}`.
+fn split_value(mapping: &Value, unknown_key: &str) -> Option<String> {
+    let pairs = Vec::from_iter(mapping.as_mapping()?);
+    let at = pairs.iter().position(|(key, value)| **key == unknown_key && value.is_null())?;
+    let (key, start) = pairs.get(at.checked_sub(1)?)?;
+    let key = key.as_str()?;
+    let start = start.as_str()?;
+    (start.matches('(').count() > start.matches(')').count()).then(|| {
+        let whole = super::edit::quoted(&format!("{start},{unknown_key}"));
+        format!("within braces, a comma ends a value that has no quotes; write {key}: {whole}")
+    })
 }
