@@ -168,6 +168,8 @@ marts:
     days: latest
     requires: [billing_event]
     checks: [billing_ledger]
+    notice: "some of AWS's billing events contradict each other"
+    alert: true
     debounce_seconds: 0
     columns:
       rule: "the violated rule"

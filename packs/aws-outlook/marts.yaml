@@ -162,6 +162,8 @@ marts:
     grain: [agreement_id, currency]
     requires: [billing_event]
     checks: [fee_differences]
+    notice: "AWS has charged a higher listing fee than expected for some agreements"
+    alert: true
 
   - name: listing_fee_rates
     description: "AWS's published listing fees, and those that the seller has loaded"

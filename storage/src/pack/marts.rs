@@ -69,8 +69,10 @@ pub struct Mart {
     pub requires: Vec<String>,
     /// The Gold marts of the same pack whose violations this mart lists. It should be empty.
     pub checks: Vec<String>,
-    /// What readers of the checked marts are shown while this one has rows. It replaces the alert.
+    /// What readers of the checked marts are shown while this one has rows.
     pub notice: Option<String>,
+    /// Whether a check raises an alert when it gains rows. By default, only one without a notice does.
+    pub alert: Option<bool>,
     /// If set, closings store its rows in `system.closed_rows`.
     pub lock: Option<Lock>,
     /// Whether it is in a pack of views with [`Self::PROJECT_FILE`], which allows more names.
@@ -99,6 +101,7 @@ impl Mart {
             requires: Vec::new(),
             checks: Vec::new(),
             notice: None,
+            alert: None,
             lock: None,
             is_in_project: false,
         }
@@ -157,6 +160,7 @@ pub(super) struct RawMart {
     requires: Option<Names>,
     checks: Option<Names>,
     notice: Option<String>,
+    alert: Option<bool>,
     lock: Option<Lock>,
 }
 
@@ -236,6 +240,9 @@ pub(super) fn validate(
         if m.notice.is_some() && checks.is_empty() {
             error(format!("mart {}: `notice` requires `checks`", m.name));
         }
+        if m.alert.is_some() && checks.is_empty() {
+            error(format!("mart {}: `alert` requires `checks`", m.name));
+        }
         let mut read = |path: &str| match sql(files, path) {
             Ok(text) => text,
             Err(why) => {
@@ -261,6 +268,7 @@ pub(super) fn validate(
             requires: names(m.requires),
             checks,
             notice: m.notice,
+            alert: m.alert,
             lock: m.lock,
             is_in_project,
         });

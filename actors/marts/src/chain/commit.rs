@@ -222,12 +222,13 @@ impl<'a> Results<'a> {
 
 async fn report_violations(services: &Services, round: &Round, at: usize, rows: u64) {
     let mart = &round.nodes[at].mart;
-    if mart.checks.is_empty() || mart.notice.is_some() {
+    if mart.checks.is_empty() || !mart.alert.unwrap_or(mart.notice.is_none()) {
         return;
     }
     let name = &mart.name;
-    let checked = mart.checks.join(", ");
-    let message = format!("a check of {checked} failed; violations in gold.{name}: {rows}");
+    let failure = || format!("a check of {} failed", mart.checks.join(", "));
+    let problem = mart.notice.clone().unwrap_or_else(failure);
+    let message = format!("{problem}; violations in gold.{name}: {rows}");
     let alert = Alert::new(round.tenant, "mart_check_failed", name, message);
     if let Err(e) = services.catalog.propose("node", Command::RaiseAlert(alert)).await {
         tracing::warn!(error = %Error::from(e), "an alert could not be raised");
