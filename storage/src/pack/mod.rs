@@ -4,6 +4,7 @@
 mod adaptation;
 mod calendar;
 mod change;
+mod currencies;
 mod decisions;
 mod definition;
 pub mod draft;
@@ -33,6 +34,7 @@ mod types;
 pub use adaptation::{ADAPTATION, Adaptation};
 pub use calendar::{CALENDAR, ChosenCalendar};
 pub use change::EntityChange;
+pub use currencies::is_currency_code;
 pub use decisions::{KeyOrigin, Nested, TypeOrigin};
 pub use definition::definition;
 pub use entity::{

@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use chrono::NaiveDate;
 use serde::Deserialize;
 
+use super::currencies::is_currency_code;
+
 /// The file in which a pack declares them.
 pub(super) const SETTING_TYPES: &str = "setting-types.yaml";
 
@@ -56,6 +58,14 @@ impl SettingType {
         is_in_range || has_format || self.choices.iter().any(|choice| choice == text)
     }
 
+    /// Returns whether an accepted text only looks like the code of a currency.
+    pub(super) fn is_unknown_currency(&self, text: &str) -> bool {
+        matches!(self.format, Some(Format::Currency))
+            && text.bytes().all(|byte| byte.is_ascii_alphabetic())
+            && !is_currency_code(&text.to_uppercase())
+            && self.choices.iter().all(|choice| choice != text)
+    }
+
     /// Returns a phrase that follows "must be".
     pub(super) fn describe(&self) -> String {
         let range = match (self.min, self.max) {
@@ -64,7 +74,7 @@ impl SettingType {
             (None, None) => None,
         };
         let format = self.format.map(|format| match format {
-            Format::Currency => "a currency code such as EUR".to_owned(),
+            Format::Currency => "a currency code of ISO 4217 such as EUR".to_owned(),
             Format::Date => "a date such as 2026-01-31".to_owned(),
         });
         let mut forms = self.choices.clone();

@@ -128,6 +128,21 @@ impl Settings {
             }
     }
 
+    /// Fails if a value that a user has just given names no currency. Reading does not check this,
+    /// because a stored pack must open whatever the list of currencies has become.
+    pub fn require_known_currencies(&self) -> Result<(), Error> {
+        self.chosen.iter().try_for_each(|(name, value)| self.require_known_currency(name, value))
+    }
+
+    fn require_known_currency(&self, name: &str, value: &Setting) -> Result<(), Error> {
+        let declared = self.types.get(name).filter(|_| self.defaults.get(name) != Some(value));
+        let Some(declared) = declared else { return Ok(()) };
+        match value.to_string().split(',').find(|code| declared.is_unknown_currency(code)) {
+            Some(code) => Err(self.refusal(name, code)),
+            None => Ok(()),
+        }
+    }
+
     fn refusal(&self, name: &str, text: &str) -> Error {
         invalid(format!("setting {name} must be {}, not {text:?}", self.accepts(name)))
     }
@@ -178,6 +193,7 @@ impl Settings {
         }
         let value = default.parse(text).filter(|value| self.allows(name, value));
         let value = value.ok_or_else(|| self.refusal(name, text))?;
+        self.require_known_currency(name, &value)?;
         self.chosen.insert(name.to_owned(), value);
         Ok(())
     }
@@ -229,10 +245,10 @@ mod tests {
 
     fn pack(chosen: &str) -> Result<Pack, PackFaults> {
         let files = [
-            ("entities.yaml", "pack: p\nsettings: {days: 3, kinds: [a]}"),
+            ("entities.yaml", "pack: p\nsettings: {days: 3, kinds: [a], currency: ''}"),
             ("marts.yaml", "marts: [{name: m, description: d, sql: m.sql}]"),
             ("m.sql", "SELECT ${days}, '${other}' IN (${kinds})"),
-            ("setting-types.yaml", "days: {min: 1, max: 31}"),
+            ("setting-types.yaml", "days: {min: 1, max: 31}\ncurrency: {format: currency}"),
             (SETTINGS, chosen),
         ];
         Pack::parse(&files.map(|(path, text)| (path.to_owned(), text.as_bytes().to_vec())))
@@ -253,6 +269,21 @@ mod tests {
         }
         assert!(pack("days: 45").is_err());
         assert_eq!(settings.inherit(b"days: 45").unwrap(), b"days: 45\n");
+    }
+
+    #[test]
+    fn an_unknown_currency_is_refused_unless_it_is_stored() {
+        let mut settings = pack("currency: EUX").unwrap().settings().clone();
+        assert!(settings.require_known_currencies().is_err());
+        settings.set("days", "5").unwrap();
+        for code in ["EUX", "xyz"] {
+            let refusal = settings.set("currency", code).unwrap_err().message;
+            assert!(refusal.contains("must be a currency code of ISO 4217"), "{refusal}");
+        }
+        for code in ["eur", "XOF", ""] {
+            settings.set("currency", code).unwrap();
+            settings.require_known_currencies().unwrap();
+        }
     }
 
     #[test]

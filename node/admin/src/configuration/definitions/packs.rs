@@ -101,6 +101,7 @@ fn declared_version(
         given.push(pb::PackFile { path: SETTINGS.to_owned(), content: b"{}".to_vec() });
     }
     let loaded = cx.handler.packs.pack_or_files(tenant, "", given)?;
+    loaded.pack.settings().require_known_currencies()?;
     let namesake = cx.handler.packs.pinned_version(tenant, loaded.pack.name())?;
     let mut files = loaded.files.clone();
     files.retain(|(path, _)| !omits_settings || path != SETTINGS);

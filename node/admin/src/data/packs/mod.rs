@@ -67,11 +67,15 @@ impl PackHandler {
         if r.files.is_empty() {
             r.files = companion::builtin_files(&r.name);
         }
+        let has_settings = r.files.iter().any(|file| file.path == SETTINGS);
         let pack = self.read_files((!pin.is_empty()).then_some(caller.tenant.id), &mut r.files)?;
         let loaded = match pack {
             Ok(pack) => with_files(pack, r.files),
             Err(faults) => return Ok(rejection(&faults.0)),
         };
+        if has_settings {
+            loaded.pack.settings().require_known_currencies()?;
+        }
         let faults = self.metric_faults(caller.tenant.id, &loaded, r.check_only).await?;
         if !faults.is_empty() {
             return Ok(rejection(&faults));

@@ -5,9 +5,7 @@ use std::collections::BTreeMap;
 use chrono::{Datelike as _, NaiveDate};
 use lakewright_api::admin as pb;
 use lakewright_proto::{Error, invalid};
-use lakewright_storage::pack::RateSheet;
-
-use super::codes::require_assigned;
+use lakewright_storage::pack::{RateSheet, is_currency_code};
 
 /// The accepted names of each column of a file.
 const COLUMNS: [&[&str]; 3] = [&["currency"], &["from", "valid_from", "date"], &["rate"]];
@@ -92,9 +90,11 @@ pub(super) fn apply(sheet: &mut RateSheet, r: &pb::ConfigureRatesRequest) -> Res
         read_file(&mut entered, &r.csv)?;
     }
     for ((code, from), rate) in entered {
-        // A pack's files can introduce any code.
-        if !sheet.rates.contains_key(&code) {
-            require_assigned(&code)?;
+        // A pack's files can introduce any code, and private ones start with X.
+        if !(sheet.rates.contains_key(&code) || code.starts_with('X') || is_currency_code(&code)) {
+            return Err(invalid(format!(
+                "{code} is not the code of a currency; use one of ISO 4217, such as EUR"
+            )));
         }
         if code == base && rate != RateSheet::ONE {
             return Err(invalid(format!(

@@ -1,6 +1,5 @@
 //! The RPC that lists and changes exchange rates, and the addition of published ones.
 
-mod codes;
 mod entered;
 
 use std::sync::Arc;
