@@ -236,6 +236,9 @@ pub struct OpenShard {
     pub scan: u64,
     /// The number of records read from the shard so far. A reset does not clear it.
     pub offset: u64,
+    /// Whether a workbook's number gets the currency sign of its format, as in `€ 500`, because a
+    /// rule of the stream's table checks it.
+    pub shows_currencies: bool,
 }
 
 impl OpenShard {

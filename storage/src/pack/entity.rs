@@ -427,6 +427,11 @@ impl Entity {
         &self.rules
     }
 
+    /// Returns whether a rule compares the currency signs of amounts with their currency.
+    pub fn checks_currency(&self) -> bool {
+        self.rules.iter().any(|rule| matches!(rule.check, RuleCheck::InCurrency(..)))
+    }
+
     /// Returns the source fields that are known but deliberately unmapped.
     pub fn known(&self) -> &[Path] {
         &self.known

@@ -319,6 +319,9 @@ impl Connector for FilesConnector {
         engine.slices.slicing = self.slicing(&open)?;
         engine.slices.rereads = open.scope == RunScope::Full && !open.is_sample();
         engine.slices.is_load = self.config.applies_all;
+        if open.shows_currencies {
+            Arc::make_mut(&mut engine.config).shows_currencies = true;
+        }
         // A load states the encoding of each upload.
         if let (None, Some(encoding)) = (self.config.upload(), self.host.table_encoding(stream)?) {
             Arc::make_mut(&mut engine.config).table_encoding = Some(encoding);

@@ -138,6 +138,7 @@ fn at(stream: &str, shard: SourceShard, position: Option<&SourcePosition>) -> Op
         scope: RunScope::Incremental,
         scan: 1,
         offset: 0,
+        shows_currencies: false,
     }
 }
 

@@ -111,6 +111,7 @@ async fn sample_stream(
             scope: RunScope::Incremental,
             scan: 0,
             offset: 0,
+            shows_currencies: false,
         };
         let mut reader = source.open(open).await?;
         while inference.records() < RECORDS {

@@ -166,6 +166,7 @@ impl Verification<'_> {
             scope: RunScope::Incremental,
             scan: 0,
             offset: 0,
+            shows_currencies: false,
         };
         let mut reader = self.source.open(sample).await?;
         let mut progressed = Instant::now();

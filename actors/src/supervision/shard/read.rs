@@ -141,6 +141,7 @@ async fn read_with_pack(
         scope: run.scope,
         scan: run.scan,
         offset: replaced.iter().chain([shard]).map(|shard| shard.next_offset).sum(),
+        shows_currencies: validator.pack.entities_for(&shard.stream).any(|e| e.checks_currency()),
     };
     let reader = waits.during(SLOW_SOURCE, source.open(open)).await?;
 

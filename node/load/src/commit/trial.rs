@@ -96,7 +96,9 @@ impl Job<'_> {
             let pipeline = plan.to.pipeline(lake, &plan.target, &plan.stream, number)?;
             let source = build_source(&lake.services, &lake.unsaved_connector(&config))?;
             let path = RecordsPath::new(inputs[0].records_path.clone());
-            let mut batches = Batches::open(&*source, &plan.stream, &path).await?;
+            let shows_currencies = inputs[0].shows_currencies;
+            let mut batches =
+                Batches::open(&*source, &plan.stream, &path, shows_currencies).await?;
             while let Some(mut batch) = batches.next().await? {
                 if let Some(table) = plan.to.table.as_ref().filter(|_| !batch.arrivals.is_empty()) {
                     let rows = pipeline.normalise(&batch, SHARD, 0, now_us())?;

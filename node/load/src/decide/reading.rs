@@ -6,7 +6,6 @@ use lakewright_catalog::command::{Command, OperationCommand, OperationStep};
 use lakewright_catalog::keyspace::{Connectors, Tenants};
 use lakewright_catalog::records::Connector;
 use lakewright_proto::{Error, Feature, RunId, SourceKind};
-use lakewright_storage::pack::RuleCheck;
 use serde_json::Value;
 
 use super::Job;
@@ -31,12 +30,9 @@ impl Job<'_> {
                 "the choice about a total row is available once all nodes have been upgraded",
             ));
         }
-        let mut rules = to.stored.iter().flat_map(|stored| stored.entity.rules());
-        let checks_currency = rules.any(|rule| matches!(rule.check, RuleCheck::InCurrency(..)));
+        let checks_currency = to.stored.iter().any(|stored| stored.entity.checks_currency());
         for input in &mut group.inputs {
-            if has_settings && checks_currency {
-                input.config["currency_signs"] = Value::from(true);
-            }
+            input.shows_currencies = checks_currency;
             // A URL feeds one table, so the reader has to report the sheets that it skips.
             if has_settings && input.file.path.is_none() {
                 input.config["further_sheets"] = Value::from(false);

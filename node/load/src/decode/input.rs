@@ -66,6 +66,8 @@ pub(crate) struct Input {
     pub is_json: bool,
     /// Where its table's JSON documents have their records.
     pub records_path: Option<String>,
+    /// See [`OpenShard::shows_currencies`].
+    pub shows_currencies: bool,
 }
 
 impl Input {
@@ -132,7 +134,8 @@ impl Input {
     pub async fn open(&self, path: &RecordsPath) -> Result<(Batches, Option<Decoding>), Error> {
         let decoding = self.decode().await?;
         lakewright_storage::crash::on_input("load.examine", [self.shown().as_bytes()]);
-        Ok((Batches::open(&*self.connector()?, "records", path).await?, decoding))
+        let source = self.connector()?;
+        Ok((Batches::open(&*source, "records", path, self.shows_currencies).await?, decoding))
     }
 
     /// Returns the address of the record that the file corrects.
@@ -181,6 +184,7 @@ impl Batches {
         source: &dyn Connector,
         stream: &str,
         path: &RecordsPath,
+        shows_currencies: bool,
     ) -> Result<Self, Error> {
         let open = OpenShard {
             stream: stream.to_owned(),
@@ -189,6 +193,7 @@ impl Batches {
             scope: RunScope::Full,
             scan: 0,
             offset: 0,
+            shows_currencies,
         };
         let mut reader = source.open(open).await.map_err(to_error)?;
         let path = path.clone();

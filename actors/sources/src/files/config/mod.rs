@@ -167,8 +167,9 @@ pub struct FilesConfig {
     pub sheet: Option<String>,
     /// Reads workbook numbers with a format such as `00000` as text, which can change keys.
     pub leading_zeros: bool,
-    /// Set by a load: whether an XLSX number gets the currency sign of its format, as in `€500`.
-    pub currency_signs: bool,
+    /// Copied from [`lakewright_connector::OpenShard::shows_currencies`].
+    #[serde(skip)]
+    pub shows_currencies: bool,
     /// Reads every binary value as hexadecimal, even if it is printable.
     pub binary_hex: bool,
     /// The paths to read within ZIP archives. Defaults to all.
@@ -230,7 +231,7 @@ impl Default for FilesConfig {
             header: HeaderRows::default(),
             sheet: None,
             leading_zeros: true,
-            currency_signs: false,
+            shows_currencies: false,
             binary_hex: false,
             members: None,
             settle_ms: 1000,
@@ -297,7 +298,6 @@ const READING_KEYS: &[&str] = &[
     "header",
     "sheet",
     "leading_zeros",
-    "currency_signs",
     "binary_hex",
     "members",
     "settle_ms",

@@ -352,8 +352,8 @@ fn sheet(
         return Ok(Opened { body: Body::Nothing, kind, notices: Vec::new() });
     };
     let mut grid = book.grid(&name)?;
-    if config.currency_signs {
-        book.show_currencies(&name, &mut grid)?;
+    if config.shows_currencies {
+        book.add_currency_signs(&name, &mut grid)?;
     }
     let (sheet, mut notices) = Sheet::open(grid, config, at)?;
     notices.extend(unread);

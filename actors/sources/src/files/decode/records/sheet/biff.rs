@@ -1,5 +1,5 @@
-//! Finds the cells of XLS and XLSB workbooks whose formats have leading zeros, which calamine does
-//! not expose. The record numbers are those of the specifications MS-XLS and MS-XLSB.
+//! Finds the number formats of the cells of XLS and XLSB workbooks, which calamine does not
+//! expose. The record numbers are those of the specifications MS-XLS and MS-XLSB.
 
 use std::collections::HashMap;
 use std::io::{self, BufReader, Cursor, Read};
@@ -10,27 +10,33 @@ use quick_xml::events::Event;
 use zip::ZipArchive;
 
 use super::ods::attribute;
-use super::padded::Padded;
 
 /// The bytes kept of an XLSB record, which suffice for a format or a sheet name.
 const RECORD_BYTES: u64 = 2_048;
 
 /// Receives the row, column and format of a cell.
-type Visit<'a> = &'a mut dyn FnMut((u32, u32), &Padded);
+type Visit<'a, F> = &'a mut dyn FnMut((u32, u32), &F);
 
-/// The formats with leading zeros by number, and the format number of each cell style.
-#[derive(Default)]
-struct Styles {
-    formats: HashMap<u32, Padded>,
+/// Reads the code of a number format. Returns `None` if its cells are not wanted.
+pub type Parse<F> = fn(&str) -> Option<F>;
+
+/// The wanted formats by number, and the format number of each cell style.
+struct Styles<F> {
+    parse: Parse<F>,
+    formats: HashMap<u32, F>,
     cells: Vec<u32>,
 }
 
-impl Styles {
-    fn define(&mut self, record: &[u8], code: &str) {
-        self.formats.extend(Padded::parse(code).map(|format| (number(record, 0, 2), format)));
+impl<F> Styles<F> {
+    fn new(parse: Parse<F>) -> Self {
+        Self { parse, formats: HashMap::new(), cells: Vec::new() }
     }
 
-    fn get(&self, style: u32) -> Option<&Padded> {
+    fn define(&mut self, record: &[u8], code: &str) {
+        self.formats.extend((self.parse)(code).map(|format| (number(record, 0, 2), format)));
+    }
+
+    fn get(&self, style: u32) -> Option<&F> {
         self.formats.get(self.cells.get(style as usize)?)
     }
 }
@@ -62,14 +68,19 @@ fn xls_records(stream: &[u8], mut at: usize) -> impl Iterator<Item = (u32, &[u8]
     })
 }
 
-/// Visits such cells in the XLS sheet with this index.
-pub fn xls(file: Cursor<Bytes>, sheet: usize, visit: Visit<'_>) -> io::Result<()> {
+/// Visits the wanted cells in the XLS sheet with this index.
+pub fn xls<F>(
+    file: Cursor<Bytes>,
+    sheet: usize,
+    parse: Parse<F>,
+    visit: Visit<'_, F>,
+) -> io::Result<()> {
     let mut parts = cfb::CompoundFile::open(file)?;
     let mut stream = Vec::new();
     let name = if parts.is_stream("Workbook") { "Workbook" } else { "Book" };
     parts.open_stream(name)?.read_to_end(&mut stream)?;
     let is_biff5 = number(&stream, 4, 2) == 0x500;
-    let mut styles = Styles::default();
+    let mut styles = Styles::new(parse);
     let mut sheets = Vec::new();
     for (kind, r) in xls_records(&stream, 0) {
         match kind {
@@ -153,10 +164,15 @@ fn sheet_path(parts: &mut ZipArchive<Cursor<Bytes>>, sheet: &str) -> io::Result<
     }
 }
 
-/// Visits such cells in the XLSB sheet with this name.
-pub fn xlsb(file: Cursor<Bytes>, sheet: &str, visit: Visit<'_>) -> io::Result<()> {
+/// Visits the wanted cells in the XLSB sheet with this name.
+pub fn xlsb<F>(
+    file: Cursor<Bytes>,
+    sheet: &str,
+    parse: Parse<F>,
+    visit: Visit<'_, F>,
+) -> io::Result<()> {
     let mut parts = ZipArchive::new(file)?;
-    let mut styles = Styles::default();
+    let mut styles = Styles::new(parse);
     if let Ok(read) = parts.by_name("xl/styles.bin") {
         xlsb_records(read, |kind, r| match kind {
             // BrtFmt, BrtBeginCellXFs and BrtXF.

@@ -14,7 +14,7 @@ use zip::ZipArchive;
 
 use super::grid::{Grid, MAX_CELLS, cell, too_large};
 use super::padded::Padded;
-use super::{biff, currency, formulas, ods, values};
+use super::{biff, currency, formulas, ods};
 use crate::files::find::source::{FileError, SourceFile, expansion_limit};
 
 /// Maximum workbook size in bytes.
@@ -70,7 +70,7 @@ impl Book {
         let mut parts = ZipArchive::new(bytes.clone()).map_err(bad)?;
         check_expansion(&mut parts, expansion_limit(file.size).min(MAX_UNPACKED))?;
         let surveys = match parts.by_name("content.xml") {
-            Ok(content) => ods::survey(BufReader::new(content))?,
+            Ok(content) => ods::survey(BufReader::new(content), false)?,
             Err(_) => Vec::new(),
         };
         Ok(Self { sheets: open_workbook_auto_from_rs(bytes.clone()).map_err(bad)?, bytes, surveys })
@@ -130,46 +130,76 @@ impl Book {
         Ok(grid)
     }
 
-    /// Replaces the numbers of an XLSX sheet whose formats show a currency with texts that name it.
-    pub fn show_currencies(&mut self, name: &str, grid: &mut Grid) -> Result<(), FileError> {
-        let Sheets::Xlsx(book) = &mut self.sheets else { return Ok(()) };
-        let mut reader = book.worksheet_cells_reader(name).map_err(bad)?;
-        let formats = reader.styles().iter().map(|style| style.number_format.as_ref());
-        let signs = Vec::from_iter(formats.map(|format| currency::sign(&format?.format_code)));
-        while let Some((read, style)) = reader.next_cell_with_style_id().map_err(bad)? {
-            let Some(Some(sign)) = signs.get(style) else { continue };
-            let at = read.get_position();
-            let stored = grid.rows.get(&at.0).and_then(|cells| cell(cells, at.1));
-            if let Some(number @ (Data::Float(_) | Data::Int(_))) = stored {
-                let text = currency::amount(sign, &values::text(number));
-                grid.replace(at, Data::String(text))?;
+    /// Records the currency signs that the cells of a sheet display.
+    pub fn add_currency_signs(&mut self, name: &str, grid: &mut Grid) -> Result<(), FileError> {
+        match &mut self.sheets {
+            Sheets::Xlsx(book) => {
+                let mut reader = book.worksheet_cells_reader(name).map_err(bad)?;
+                let formats = reader.styles().iter().map(|style| style.number_format.as_ref());
+                let signs = Vec::from_iter(formats.map(|f| currency::of_format(&f?.format_code)));
+                while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(bad)? {
+                    if let (DataRef::Float(_) | DataRef::Int(_), Some(Some(sign))) =
+                        (cell.get_value(), signs.get(style))
+                    {
+                        grid.put_currency_sign(cell.get_position(), sign)?;
+                    }
+                }
+                Ok(())
+            }
+            Sheets::Ods(book) => {
+                let index = book.sheets_metadata().iter().position(|sheet| sheet.name == name);
+                let mut parts = ZipArchive::new(self.bytes.clone()).map_err(bad)?;
+                let content = BufReader::new(parts.by_name("content.xml").map_err(bad)?);
+                let surveys = ods::survey(content, true)?;
+                let survey = index.and_then(|index| surveys.get(index));
+                let survey = survey.ok_or_else(|| bad("the formats of its cells are missing"))?;
+                survey.signs.iter().try_for_each(|(at, sign)| grid.put_currency_sign(*at, sign))
+            }
+            Sheets::Xls(_) | Sheets::Xlsb(_) => {
+                self.visit_binary_formats(name, currency::of_format, |at, sign| {
+                    grid.put_currency_sign(at, sign)
+                })
             }
         }
-        Ok(())
     }
 
     /// Records the numbers that an XLS or XLSB sheet displays with leading zeros.
     fn add_binary_codes(&self, name: &str, grid: &mut Grid) -> Result<(), FileError> {
-        let mut added: Result<(), FileError> = Ok(());
-        let mut add = |at: (u32, u32), format: &Padded| {
+        self.visit_binary_formats(name, Padded::parse, |at, format| {
             let code = match grid.rows.get(&at.0).and_then(|cells| cell(cells, at.1)) {
                 Some(Data::Float(n)) => format.show(*n),
                 Some(Data::Int(n)) => format.show(*n as f64),
                 _ => None,
             };
-            if let Some(code) = code.filter(|_| added.is_ok()) {
-                added = grid.put_code(at, code);
+            code.map_or(Ok(()), |code| grid.put_code(at, code))
+        })
+    }
+
+    /// Visits the cells of an XLS or XLSB sheet whose number formats `parse` accepts.
+    fn visit_binary_formats<F>(
+        &self,
+        name: &str,
+        parse: biff::Parse<F>,
+        mut visit: impl FnMut((u32, u32), &F) -> Result<(), FileError>,
+    ) -> Result<(), FileError> {
+        let mut visited: Result<(), FileError> = Ok(());
+        let mut until_error = |at: (u32, u32), format: &F| {
+            if visited.is_ok() {
+                visited = visit(at, format);
             }
         };
+        let bytes = self.bytes.clone();
         let index = self.sheets.sheets_metadata().iter().position(|sheet| sheet.name == name);
         match (&self.sheets, index) {
             (Sheets::Xls(_), Some(at)) => {
-                biff::xls(self.bytes.clone(), at, &mut add).map_err(bad)?
+                biff::xls(bytes, at, parse, &mut until_error).map_err(bad)?
             }
-            (Sheets::Xlsb(_), _) => biff::xlsb(self.bytes.clone(), name, &mut add).map_err(bad)?,
+            (Sheets::Xlsb(_), _) => {
+                biff::xlsb(bytes, name, parse, &mut until_error).map_err(bad)?
+            }
             _ => {}
         }
-        added
+        visited
     }
 
     /// Loads a worksheet's cells, stopping at the first cell of non-empty row number `rows`.

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use calamine::{Data, Dimensions};
 
+use super::{currency, values};
 use crate::files::find::source::FileError;
 
 /// Maximum cells held in memory.
@@ -27,6 +28,8 @@ pub struct Grid {
     /// The first row with any cell, even a blank one. Stored positions count from it.
     pub origin: Option<u32>,
     codes: Vec<Code>,
+    /// The currency signs that cells display, by position.
+    signs: BTreeMap<(u32, u32), String>,
     cells: usize,
     text: usize,
 }
@@ -74,6 +77,25 @@ impl Grid {
         self.text += text.len() + size_of::<Code>();
         self.codes.push((at, text));
         (self.text <= MAX_TEXT).then_some(()).ok_or_else(too_large)
+    }
+
+    /// Records the currency sign that a cell displays, in place of any earlier one.
+    pub fn put_currency_sign(&mut self, at: (u32, u32), sign: &str) -> Result<(), FileError> {
+        self.text += sign.len() + size_of::<Code>();
+        self.signs.insert(at, sign.to_owned());
+        (self.text <= MAX_TEXT).then_some(()).ok_or_else(too_large)
+    }
+
+    /// Replaces the numbers that display a currency sign with texts that include it.
+    pub fn show_currency_signs(&mut self) {
+        for ((row, column), sign) in std::mem::take(&mut self.signs) {
+            let Some(cells) = self.rows.get_mut(&row) else { continue };
+            let Ok(at) = cells.binary_search_by_key(&column, |(index, _)| *index) else { continue };
+            let value = &mut cells[at].1;
+            if matches!(value, Data::Float(_) | Data::Int(_)) {
+                *value = Data::String(currency::amount(&sign, &values::text(value)));
+            }
+        }
     }
 
     /// Stores a value in a cell that may have one.

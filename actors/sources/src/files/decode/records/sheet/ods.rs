@@ -2,10 +2,12 @@
 //! sheet's bounding rectangle and exposes neither merged ranges nor the displayed text of numbers.
 
 use std::io::BufRead;
+use std::ops::Range;
 
 use calamine::Dimensions;
 use quick_xml::events::{BytesStart, Event};
 
+use super::currency;
 use super::grid::{Code, MAX_CELLS, MAX_TEXT, too_large};
 use super::padded::is_code;
 use crate::files::find::source::FileError;
@@ -17,6 +19,8 @@ pub struct Survey {
     pub merged: Vec<Dimensions>,
     /// The numbers that are displayed as codes.
     pub codes: Vec<Code>,
+    /// The currency signs of numbers, if requested. The last one of a cell applies.
+    pub signs: Vec<Code>,
     /// The positions of the formulas that have no saved result.
     pub formulas: Vec<(u32, u32)>,
 }
@@ -30,13 +34,32 @@ fn count(element: &BytesStart<'_>, name: &str) -> u32 {
     attribute::<u32>(element, name).unwrap_or(1).max(1)
 }
 
+/// Records the currency sign of some cells, and adds its memory to `text`.
+fn add_sign(
+    sheet: &mut Survey,
+    rows: &Range<u32>,
+    columns: &Range<u32>,
+    sign: &str,
+    text: &mut usize,
+) {
+    let size = sign.len() + size_of::<Code>();
+    *text = text.saturating_add(size.saturating_mul(rows.len() * columns.len()));
+    if *text <= MAX_TEXT {
+        for column in columns.clone() {
+            sheet.signs.extend(rows.clone().map(|row| ((row, column), sign.to_owned())));
+        }
+    }
+}
+
 /// Checks the size of `content.xml` and surveys each sheet.
-pub fn survey(content: impl BufRead) -> Result<Vec<Survey>, FileError> {
+pub fn survey(content: impl BufRead, with_signs: bool) -> Result<Vec<Survey>, FileError> {
     let mut xml = quick_xml::Reader::from_reader(content);
     let mut buffer = Vec::new();
     let mut sheets: Vec<Survey> = Vec::new();
     // The value of the current cell.
     let mut number: Option<f64> = None;
+    // The currency of the current cell, if it has that type.
+    let mut currency_code: Option<String> = None;
     // The rows and columns that the current element covers.
     let mut rows = 0..0u32;
     let mut columns = 0..0u32;
@@ -59,6 +82,15 @@ pub fn survey(content: impl BufRead) -> Result<Vec<Survey>, FileError> {
                     for at in columns.clone() {
                         sheet.codes.extend(rows.clone().map(|row| ((row, at), shown.to_owned())));
                     }
+                }
+                if with_signs
+                    && number.is_some()
+                    && let Some(sheet) = sheets.last_mut()
+                    && let Some(sign) = currency::in_text(shown)
+                    // USD is the default of `$` in many programs, but another dollar was chosen.
+                    && (sign != "$" || currency_code.as_ref().is_none_or(|code| code == "USD"))
+                {
+                    add_sign(sheet, &rows, &columns, &sign, &mut text);
                 }
                 continue;
             }
@@ -87,6 +119,11 @@ pub fn survey(content: impl BufRead) -> Result<Vec<Survey>, FileError> {
             "table:table-cell" | "table:covered-table-cell" => {
                 columns = columns.end..after(columns.end, "table:number-columns-repeated");
                 number = attribute(&element, "office:value");
+                currency_code =
+                    with_signs.then(|| attribute(&element, "office:currency")).flatten();
+                if let Some((sheet, code)) = sheets.last_mut().zip(currency_code.as_ref()) {
+                    add_sign(sheet, &rows, &columns, code, &mut text);
+                }
                 let is_content = |key: &str| key.starts_with("office:") || key == "table:formula";
                 if !element.attributes().flatten().any(|a| is_content(a.key.as_ref())) {
                     continue;
