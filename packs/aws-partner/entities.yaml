@@ -18,6 +18,8 @@ settings:
   direct_invoice: direct_invoice
   # One with their payments.
   direct_payment: direct_payment
+  # The currencies that an amount such as $500 can take from its contract or invoice.
+  dollar_currencies: [USD, AUD, CAD, HKD, NZD, SGD, TWD]
   # Domains, AWS accounts, DUNS numbers and tax numbers that never link customers.
   ignored_identifiers: [
     amazon.com, aws.amazon.com, aws.com, example.com, facebook.com, github.com, gmail.com, google.com, hotmail.com, icloud.com,
@@ -683,6 +685,8 @@ entities:
       - {name: auto_renew, type: bool, from: $.auto_renew, description: "whether the forecast expects its renewal"}
       - {name: aws_agreement_id, type: string, from: $.aws_agreement_id, description: "the AWS agreement that is the same contract"}
       - {name: crm_deal_id, type: string, from: $.crm_deal_id, description: "the deal in the CRM"}
+      - {name: value_unit, type: string, from: "$.currency | $.value", description: "computed: the record's currency, or else its value as written"}
+      - {name: monthly_fee_unit, type: string, from: "$.currency | $.monthly_fee", description: "computed: the record's currency, or else its monthly_fee as written"}
     rules:
       - {name: required_fields, type: schema, required: [contract_id, customer_id, start_date]}
       - {name: value_in_currency, type: schema, path: $.value, is: in_currency, field: currency, says: &currency "the column currency does not name that currency"}
@@ -719,6 +723,8 @@ entities:
       - {name: product, type: string, from: $.product, description: "for a row without a contract"}
       - {name: recurring, type: bool, from: $.recurring, description: "true if a row without a contract is MRR during its period"}
       - {name: belongs_to, type: string, from: "$.contract_id | $.corrects | $.customer_id | $.crm_account_id | $.aws_account_id", description: "computed: the contract, corrected invoice or customer"}
+      - {name: amount_unit, type: string, from: "$.currency | $.amount", description: "computed: the record's currency, or else its amount as written"}
+      - {name: tax_unit, type: string, from: "$.currency | $.tax", description: "computed: the record's currency, or else its tax as written"}
     rules:
       - {name: required_fields, type: schema, required: [invoice_id, invoice_date, amount, belongs_to]}
       - {name: amount_in_currency, type: schema, path: $.amount, is: in_currency, field: currency, says: *currency}
@@ -737,6 +743,8 @@ entities:
       - {name: amount, type: 'decimal(38,2)', from: $.amount, format: '1,234.56', description: "amount with tax and before the fee, in the invoice's currency; negative for a refund"}
       - {name: fee, type: 'decimal(38,2)', from: $.fee, format: '1,234.56', description: "what the payment provider withheld"}
       - {name: currency, type: enum, from: $.currency, description: "a payment in another currency than its invoice's is posted to suspense"}
+      - {name: amount_unit, type: string, from: "$.currency | $.amount", description: "computed: the record's currency, or else its amount as written"}
+      - {name: fee_unit, type: string, from: "$.currency | $.fee", description: "computed: the record's currency, or else its fee as written"}
     rules:
       - {name: required_fields, type: schema, required: [payment_id, invoice_id, paid_on, amount]}
       - {name: amount_in_currency, type: schema, path: $.amount, is: in_currency, field: currency, says: *currency}

@@ -578,6 +578,7 @@ marts:
     requires: [direct_contract]
     debounce_seconds: 1
     columns:
+      has_foreign_amount: "whether its amounts are omitted, because they have the sign $ and its currency is no dollar"
       is_valid: "whether the row has its required values and a unique ID; journal_checks lists the others"
 
   - name: invoice_records
@@ -589,6 +590,7 @@ marts:
     requires: [direct_invoice]
     debounce_seconds: 1
     columns:
+      has_dollar_sign: &dollar_sign "whether an amount was loaded with the sign $ and no currency"
       is_valid: "whether the row has its required values, a known kind and a unique ID; journal_checks lists the others"
 
   - name: payment_records
@@ -600,6 +602,7 @@ marts:
     requires: [direct_payment]
     debounce_seconds: 1
     columns:
+      has_dollar_sign: *dollar_sign
       is_valid: "whether the row has its required values and a unique ID; journal_checks lists the others"
 
   - name: direct_invoices
@@ -809,7 +812,7 @@ marts:
     checks: [journal]
     notice: "some records are missing from the journal, or lack their counterpart"
     columns:
-      rule: "invalid_record, unknown_account, unknown_invoice, unknown_contract, no_invoices or reversed_term"
+      rule: "invalid_record, other_currency, unknown_account, unknown_invoice, unknown_contract, no_invoices or reversed_term"
       subject: "the entry, payment, invoice, contract or channel"
       remedy: "what happened to it, and how to correct it"
 

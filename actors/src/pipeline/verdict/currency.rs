@@ -1,7 +1,7 @@
 //! Compares the *sign* of an amount, such as `€` in `€500`, with a currency code.
 
 /// The currencies that a sign can stand for.
-const SIGNS: [(&str, &str); 18] = [
+const SIGNS: [(&str, &str); 25] = [
     ("$", "USD CAD AUD NZD SGD HKD TWD MXN ARS CLP COP"),
     ("US$", "USD"),
     ("C$", "CAD"),
@@ -15,6 +15,13 @@ const SIGNS: [(&str, &str); 18] = [
     ("Rs", "INR LKR NPR PKR"),
     ("₩", "KRW"),
     ("₪", "ILS"),
+    ("₽", "RUB"),
+    ("₺", "TRY"),
+    ("₴", "UAH"),
+    ("฿", "THB"),
+    ("₫", "VND"),
+    ("₦", "NGN"),
+    ("₱", "PHP"),
     ("kr", "DKK ISK NOK SEK"),
     ("zł", "PLN"),
     ("Kč", "CZK"),
@@ -23,7 +30,7 @@ const SIGNS: [(&str, &str); 18] = [
 ];
 
 /// Returns whether an amount has no sign, or one that can stand for the currency. `$` is also
-/// accepted for an unstated currency.
+/// accepted for a null currency, which the pack's marts must then resolve.
 pub(super) fn agrees(amount: &str, currency: Option<&str>) -> bool {
     // This includes exponents.
     if amount.trim().parse::<f64>().is_ok() {
@@ -36,8 +43,9 @@ pub(super) fn agrees(amount: &str, currency: Option<&str>) -> bool {
     };
     let codes = SIGNS.iter().find(|(known, _)| *known == sign).map_or("", |(_, codes)| codes);
     sign.is_empty()
-        || sign.trim_matches(|c: char| !c.is_alphabetic() && c != '%') == code
-        || codes.split(' ').any(|known| known == code && !code.is_empty())
+        || !code.is_empty()
+            && (sign.trim_matches(|c: char| !c.is_alphabetic() && c != '%') == code
+                || codes.split(' ').any(|known| known == code))
 }
 
 #[cfg(test)]
@@ -51,6 +59,8 @@ mod tests {
             ("12.5e+0", None, true),
             ("$500", None, true),
             ("€500", None, false),
+            ("€500", Some(" "), false),
+            ("500", Some(""), true),
             ("USD 500", None, false),
             ("500 €", Some("eur"), true),
             ("-€500", Some("USD"), false),

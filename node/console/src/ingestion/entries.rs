@@ -21,7 +21,15 @@ use crate::web::{Context, Error, Form, Response, Result, fmt, optional, url};
 const MAX_FILE_BYTES: usize = 16 << 20;
 const SHOWN_ROWS: usize = 50;
 /// The columns that a load fills itself.
-const COMPUTED: [&str; 2] = ["author", "belongs_to"];
+const COMPUTED: [&str; 7] = [
+    "author",
+    "belongs_to",
+    "amount_unit",
+    "fee_unit",
+    "monthly_fee_unit",
+    "tax_unit",
+    "value_unit",
+];
 /// The key of a manual entry. The form generates it, so that sending it twice posts once.
 const ENTRY_ID: &str = "entry_id";
 

@@ -14,12 +14,15 @@ WITH listed AS (
          signed_on::date AS signed_on, start_date, end_date::date AS end_date, value::decimal(18, 2) AS value,
          monthly_fee::decimal(18, 2) AS monthly_fee, recurring::boolean AS recurring, nullif(trim(predecessor_id::text), '') AS predecessor_id,
          cancelled_on::date AS cancelled_on, auto_renew::boolean AS auto_renew, nullif(trim(aws_agreement_id::text), '') AS aws_agreement_id,
-         nullif(trim(crm_deal_id::text), '') AS crm_deal_id, arrival, key_scope, source_key
+         nullif(trim(crm_deal_id::text), '') AS crm_deal_id, arrival, key_scope, source_key,
+         -- A file without the column currency leaves the earlier one in place.
+         strpos(concat(value_unit, monthly_fee_unit), '$') > 0 AND coalesce(nullif(upper(trim(currency::text)), ''), 'USD') NOT IN (${dollar_currencies}) AS has_foreign_amount
   FROM listed
 )
-SELECT * EXCEPT (arrival),
+SELECT * EXCEPT (arrival, value, monthly_fee), CASE WHEN NOT has_foreign_amount THEN value END AS value,
+       CASE WHEN NOT has_foreign_amount THEN monthly_fee END AS monthly_fee,
        contract_id IS NOT NULL AND customer_id IS NOT NULL AND start_date IS NOT NULL AND count(*) OVER record - count(arrival) OVER record <= 1 AS is_valid
 FROM typed
 WINDOW record AS (PARTITION BY contract_id)
 -- Two connectors may have read the same contract.
-QUALIFY row_number() OVER (PARTITION BY contract_id ORDER BY arrival DESC NULLS FIRST, key_scope, start_date, value) = 1
+QUALIFY row_number() OVER (PARTITION BY contract_id ORDER BY arrival DESC NULLS FIRST, key_scope, start_date, typed.value) = 1

@@ -23,6 +23,7 @@ WITH contracts AS (
 ), shares AS (
   SELECT *, sum(CASE WHEN entry = 'discount' THEN amount::double ELSE 0 END) OVER invoice AS discount,
          sum(CASE WHEN entry = 'discount' THEN tax::double ELSE 0 END) OVER invoice AS tax_discount,
+         has_dollar_sign OR bool_or(entry = 'discount' AND has_dollar_sign) OVER invoice AS is_in_dollars,
          coalesce(sum(gross) OVER so_far / nullif(sum(gross) OVER invoice, 0), 0) AS upper_share,
          coalesce((sum(gross) OVER so_far - gross) / nullif(sum(gross) OVER invoice, 0), 0) AS lower_share
   FROM (SELECT *, CASE WHEN entry = 'invoice' THEN amount::double ELSE 0 END AS gross FROM records) AS weighted
@@ -30,7 +31,7 @@ WITH contracts AS (
 ), lines AS (
   SELECT invoice_id, line, corrects, invoice_date AS day, due_date, customer_id, aws_account_id, product,
          coalesce(recurring, false) AS recurring, c.agreement_id, upper(coalesce(i.currency, c.currency)) AS currency,
-         coalesce(c.channel, i.channel) AS channel, service_start, key_scope, source_key, entry,
+         coalesce(c.channel, i.channel) AS channel, service_start, key_scope, source_key, entry, is_in_dollars,
          (amount - (discount * upper_share)::decimal(18, 2) + (discount * lower_share)::decimal(18, 2))::decimal(18, 2) AS amount,
          (tax - (tax_discount * upper_share)::decimal(18, 2) + (tax_discount * lower_share)::decimal(18, 2))::decimal(18, 2) AS tax,
          -- A period includes its last day, unless that is an anniversary of the first.
@@ -47,15 +48,22 @@ WITH contracts AS (
          coalesce(l.currency, o.currency, 'USD') AS currency, coalesce(o.channel, l.channel, 'direct') AS channel,
          CASE WHEN l.entry = 'invoice' THEN l.amount ELSE -l.amount END AS amount, CASE WHEN l.entry = 'invoice' THEN l.tax ELSE -l.tax END AS tax,
          CASE WHEN l.service_end IS NULL THEN o.service_start ELSE l.service_start END AS service_start,
-         coalesce(l.service_end, o.service_end) AS service_end
+         coalesce(l.service_end, o.service_end) AS service_end,
+         (l.is_in_dollars AND coalesce(l.currency, o.currency, 'USD') NOT IN (${dollar_currencies})
+          OR o.is_in_dollars AND o.currency NOT IN (${dollar_currencies})) IS TRUE AS has_foreign_amount
   FROM lines l LEFT JOIN lines o ON o.invoice_id = l.corrects AND o.entry = 'invoice' AND l.entry <> 'invoice'
   QUALIFY row_number() OVER (PARTITION BY l.invoice_id, l.line
                              ORDER BY (o.agreement_id = l.agreement_id) IS NOT TRUE, o.line <> l.line, o.line) = 1
+), accepted AS (
+  -- An invoice of $500 on a contract in euros is omitted with its corrections, and listed in journal_checks.
+  SELECT * EXCEPT (has_foreign_amount)
+  FROM linked
+  QUALIFY NOT bool_or(has_foreign_amount) OVER (PARTITION BY invoice_id)
 )
 SELECT l.* EXCEPT (target_line),
        entry = 'invoice' AND amount > 0 AND sum(CASE WHEN entry <> 'write_off' THEN amount END) OVER corrected = 0 AS is_void,
        billed_by_aws IS NOT NULL AS is_copy
-FROM linked l
+FROM accepted l
 LEFT JOIN (SELECT agreement_id AS billed_by_aws FROM gold.feed_invoices UNION SELECT agreement_id FROM silver.marketplace_invoice) AS aws
   ON billed_by_aws = agreement_id
 WINDOW corrected AS (PARTITION BY agreement_id, CASE WHEN entry = 'invoice' THEN invoice_id ELSE corrects END, target_line)

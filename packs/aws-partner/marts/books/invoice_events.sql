@@ -13,6 +13,7 @@ WITH shares AS (
   LEFT JOIN (SELECT *, sum(part) OVER (PARTITION BY invoice_id) AS total, sum(part) OVER in_turn AS so_far, lead(part) OVER in_turn IS NULL AS is_last
              FROM shares WINDOW in_turn AS (PARTITION BY invoice_id ORDER BY agreement_id, currency)) AS s
     ON s.invoice_id = p.invoice_id AND coalesce(s.currency = p.currency, true)
+       AND (NOT has_dollar_sign OR s.currency IN (${dollar_currencies}))
   WHERE is_valid
 ), events AS (
   SELECT entry_id, day, entry, account, counter_account, agreement_id, invoice_id, currency, amount, is_usage, has_period,

@@ -14,7 +14,8 @@ WITH listed AS (
          nullif(trim(crm_account_id::text), '') AS crm_account_id, website::text AS website, nullif(trim(product::text), '') AS product,
          nullif(lower(trim(channel::text)), '') AS channel, nullif(upper(trim(currency::text)), '') AS currency,
          invoice_date, due_date::date AS due_date, amount::decimal(18, 2) AS amount, tax::decimal(18, 2) AS tax,
-         service_start::date AS service_start, service_end::date AS service_end, recurring::boolean AS recurring, arrival, key_scope, source_key
+         service_start::date AS service_start, service_end::date AS service_end, recurring::boolean AS recurring, arrival, key_scope, source_key,
+         strpos(concat(amount_unit, tax_unit), '$') > 0 AS has_dollar_sign
   FROM listed
 )
 SELECT * EXCEPT (arrival),

@@ -22,6 +22,19 @@ SELECT 'invalid_record', payment_id, 'The payment is omitted. It needs a unique 
 FROM gold.payment_records
 WHERE NOT is_valid
 UNION
+SELECT 'other_currency', contract_id, 'The amounts of the contract are omitted, because they have the sign $ and it is not in dollars. Load them with their currency.'
+FROM gold.contract_records
+WHERE has_foreign_amount
+UNION
+SELECT 'other_currency', invoice_id,
+       'The invoice is omitted, because it or the one that it corrects has the sign $ and would take a currency that is no dollar. Load it with its currency.'
+FROM gold.invoice_records r
+WHERE is_valid AND NOT EXISTS (SELECT 1 FROM gold.direct_invoices i WHERE i.invoice_id = r.invoice_id)
+UNION
+SELECT 'other_currency', payment_id, 'The payment is posted to suspense, because it has the sign $ and its invoice is not in dollars. Load it in the currency of the invoice.'
+FROM gold.payment_records p JOIN gold.direct_invoices i ON i.invoice_id = p.invoice_id
+WHERE has_dollar_sign AND i.currency NOT IN (${dollar_currencies})
+UNION
 SELECT 'unknown_invoice', source_id, 'The payment is posted to suspense. Load its invoice, or state it in the currency of the invoice.'
 FROM gold.invoice_events
 WHERE entry = 'payment' AND counter_account = 'suspense'
