@@ -133,7 +133,7 @@ impl Base {
 
     pub(super) fn tenant(&self, principal: &Principal, name: &str) -> Result<Tenant, Error> {
         let view = self.services().catalog.view();
-        let found = if name.is_empty() {
+        let tenant = if name.is_empty() {
             view.get::<Tenants>(&principal.tenant_id).map_err(Error::from)?
         } else if let Ok(id) = name.parse::<TenantId>() {
             let planned = || self.services().catalog.planned_tenants().get(id);
@@ -141,7 +141,7 @@ impl Base {
         } else {
             view.tenant_by_slug(name).map_err(Error::from)?
         };
-        found.filter(|t| t.id == principal.tenant_id || principal.sees_all_tenants()).ok_or_else(
+        tenant.filter(|t| t.id == principal.tenant_id || principal.sees_all_tenants()).ok_or_else(
             || not_found(format_args!("tenant {name:?}")).because(reasons::UNKNOWN_TENANT, &[]),
         )
     }
@@ -198,10 +198,10 @@ pub(crate) fn token_owner_filter(
     requested: Option<UserId>,
 ) -> Result<Option<UserId>, Error> {
     let others = authorize(principal, Action::ManageTokens, tenant);
-    let own = (principal.tenant_id == tenant).then_some(principal.user_id);
+    let caller_id = (principal.tenant_id == tenant).then_some(principal.user_id);
     match (others, requested) {
         (Ok(()), requested) => Ok(requested),
-        (Err(e), Some(user)) if own != Some(user) => Err(e),
-        (Err(e), _) => own.map(Some).ok_or(e),
+        (Err(e), Some(user)) if caller_id != Some(user) => Err(e),
+        (Err(e), _) => caller_id.map(Some).ok_or(e),
     }
 }

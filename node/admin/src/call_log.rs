@@ -24,10 +24,10 @@ pub(crate) enum Access {
 pub(crate) type Origin = (Principal, Client, Option<Subject>);
 
 pub(crate) fn origin<T: 'static>(request: &Request<T>) -> Option<Origin> {
-    let known = request.extensions();
+    let extensions = request.extensions();
     Some((
-        known.get::<Principal>()?.clone(),
-        known.get::<Client>().copied().unwrap_or_default(),
+        extensions.get::<Principal>()?.clone(),
+        extensions.get::<Client>().copied().unwrap_or_default(),
         Subject::of(request.get_ref()),
     ))
 }
@@ -48,8 +48,8 @@ impl Base {
             let read =
                 async { subject.relations(&self.engine().session(by.tenant_id, None)?).await };
             match read.await {
-                Ok(found) if found.is_empty() => {}
-                Ok(found) => tables = Vec::from_iter(found),
+                Ok(table_names) if table_names.is_empty() => {}
+                Ok(table_names) => tables = Vec::from_iter(table_names),
                 Err(_) if error.is_some() => {}
                 Err(e) => tracing::warn!(call, code = ?e.code, "cannot log the tables of a call"),
             }

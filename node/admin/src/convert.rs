@@ -88,7 +88,7 @@ pub(super) fn connector_kind(kind: SourceKind) -> pb::ConnectorKind {
 }
 
 pub(super) fn source_kind(kind: pb::ConnectorKind) -> Option<SourceKind> {
-    SourceKind::ALL.into_iter().find(|known| connector_kind(*known) == kind)
+    SourceKind::ALL.into_iter().find(|source_kind| connector_kind(*source_kind) == kind)
 }
 
 pub(super) fn connector(c: &Connector, secrets: &[&str], shards: Vec<Shard>) -> pb::Connector {

@@ -77,8 +77,8 @@ impl Ecb {
 }
 
 fn attribute(element: &BytesStart<'_>, name: &str) -> Result<Option<String>, Error> {
-    let found = element.try_get_attribute(name).map_err(unavailable)?;
-    Ok(found.map(|found| found.value.into_owned()))
+    let attribute = element.try_get_attribute(name).map_err(unavailable)?;
+    Ok(attribute.map(|attribute| attribute.value.into_owned()))
 }
 
 impl History {
@@ -154,13 +154,13 @@ impl History {
                 )));
             }
             self.require(std::slice::from_ref(&base))?;
-            let known = sheet.rates.get(code).into_iter().flatten();
-            let known: BTreeSet<_> = known.map(|(day, _)| day.with_day(1)).collect();
+            let rates = sheet.rates.get(code).into_iter().flatten();
+            let covered_months: BTreeSet<_> = rates.map(|(day, _)| day.with_day(1)).collect();
             for (day, quotes) in &self.closing {
                 let (Some(to), Some(from)) = (quotes.get(&base), quotes.get(code)) else {
                     continue;
                 };
-                if self.is_closed(*day) && !known.contains(&day.with_day(1)) {
+                if self.is_closed(*day) && !covered_months.contains(&day.with_day(1)) {
                     let rate = (to * RateSheet::ONE + from / 2) / from;
                     sheet.rates.entry(code.clone()).or_default().insert(*day, rate);
                 }

@@ -58,7 +58,7 @@ pub(super) async fn follow<P, M, R, F>(
     let outcome = work.await;
     reporter.abort();
     let response = match outcome {
-        Ok(found) => Ok(last(message(&progress.borrow()), found)),
+        Ok(report) => Ok(last(message(&progress.borrow()), report)),
         Err(e) => Err(Status::from(failure(what, e))),
     };
     drop(turn);

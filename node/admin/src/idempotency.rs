@@ -47,9 +47,9 @@ impl Base {
         by: &Requester,
         step: impl Fn(&Run) -> String,
     ) -> Result<Vec<Run>, Error> {
-        let mut found = Vec::new();
+        let mut started_runs = Vec::new();
         if by.request.is_none() {
-            return Ok(found);
+            return Ok(started_runs);
         }
         let since = lakewright_storage::clock::now_us() - RESULT_RETENTION_US;
         let mut last = Uuid::max();
@@ -62,12 +62,12 @@ impl Base {
                 .previous::<Runs>(&tenant, &(tenant, RunId(last)))
                 .map_err(Error::from)?;
             let Some(((_, id), run)) = next.filter(|(_, run)| run.started_at >= since) else {
-                return Ok(found);
+                return Ok(started_runs);
             };
             last = Uuid::from_u128(id.0.as_u128().saturating_sub(1));
             let created = self.services().catalog.previous_result(&by.step(&step(&run)))?;
             if created.is_some_and(|created| created.id == id.to_string()) {
-                found.push(run);
+                started_runs.push(run);
             }
         }
     }

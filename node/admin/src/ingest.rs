@@ -94,12 +94,12 @@ impl BulkIngestEndpoint {
 
     /// Fails if the table has a connector that reads from a source other than uploads.
     fn require_no_source(&self, tenant: TenantId, table: &str) -> Result<(), Error> {
-        let known = match self.handler.base.connector(tenant, table) {
-            Ok(known) => known,
+        let connector = match self.handler.base.connector(tenant, table) {
+            Ok(connector) => connector,
             Err(e) if e.code == ErrorCode::NotFound => return Ok(()),
             Err(e) => return Err(e),
         };
-        let config: Value = serde_json::from_str(&known.config_json).unwrap_or_default();
+        let config: Value = serde_json::from_str(&connector.config_json).unwrap_or_default();
         match config["url"].as_str().is_some_and(|url| url.starts_with("upload:")) {
             true => Ok(()),
             false => Err(invalid(format!(

@@ -40,21 +40,21 @@ impl Base {
         }
         let all = view.tables(tenant).map_err(Error::from)?;
         let (layer, plain) = name.split_once('.').map_or((None, name), |(l, n)| (Some(l), n));
-        let found = all
+        let matching_tables = all
             .into_iter()
             .filter(|t| t.name == plain && layer.is_none_or(|l| l == t.layer.as_str()));
         // Use the same search order as SQL.
-        let first = found.min_by_key(|t| SEARCH.iter().position(|l| *l == t.layer));
+        let first = matching_tables.min_by_key(|t| SEARCH.iter().position(|l| *l == t.layer));
         first.ok_or_else(|| not_found(format_args!("table {name:?}")))
     }
 
     pub(crate) fn connector(&self, tenant: TenantId, name: &str) -> Result<Connector, Error> {
         let view = self.services().catalog.view();
-        let found = match name.parse::<ConnectorId>() {
+        let connector = match name.parse::<ConnectorId>() {
             Ok(id) => view.get::<Connectors>(&(tenant, id)).map_err(Error::from)?,
             Err(_) => view.connector_by_name(tenant, name).map_err(Error::from)?,
         };
-        found.filter(|c| deleted_at(c).is_none()).ok_or_else(|| {
+        connector.filter(|c| deleted_at(c).is_none()).ok_or_else(|| {
             not_found(format_args!("connector {name:?}")).because(reasons::UNKNOWN_CONNECTOR, &[])
         })
     }
@@ -62,7 +62,7 @@ impl Base {
     /// Finds a connector by name or ID, falling back to the most recently deleted match.
     pub(crate) fn past_connector(&self, tenant: TenantId, name: &str) -> Result<Connector, Error> {
         let view = self.services().catalog.view();
-        let found = match name.parse::<ConnectorId>() {
+        let connector = match name.parse::<ConnectorId>() {
             Ok(id) => view.get::<Connectors>(&(tenant, id)).map_err(Error::from)?,
             Err(_) => match view.connector_by_name(tenant, name).map_err(Error::from)? {
                 Some(record) => Some(record),
@@ -76,7 +76,7 @@ impl Base {
                 }
             },
         };
-        found.ok_or_else(|| not_found(format_args!("connector {name:?}")))
+        connector.ok_or_else(|| not_found(format_args!("connector {name:?}")))
     }
 
     pub(crate) fn bookmark(
@@ -87,8 +87,8 @@ impl Base {
         let missing = || not_found("the saved item");
         let (owner, random) = id.rsplit_once('-').ok_or_else(missing)?;
         let key: BookmarkKey = (tenant, owner.parse().map_err(|_| missing())?, random.to_owned());
-        let found = self.services().catalog.view().get::<Bookmarks>(&key)?.ok_or_else(missing)?;
-        Ok((key, found))
+        let bookmark = self.services().catalog.view().get::<Bookmarks>(&key)?.ok_or_else(missing)?;
+        Ok((key, bookmark))
     }
 
     pub(crate) fn items_of(&self, caller: &Caller) -> Result<Vec<(BookmarkKey, Bookmark)>, Error> {

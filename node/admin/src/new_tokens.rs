@@ -86,8 +86,8 @@ mod tests {
         let now = Instant::now();
         let busy = TenantId::generate();
         let of_another = make(&tokens, TenantId::generate(), now);
-        let own: Vec<String> = (0..CAPACITY).map(|_| make(&tokens, busy, now)).collect();
+        let busy_tokens: Vec<String> = (0..CAPACITY).map(|_| make(&tokens, busy, now)).collect();
         let is_kept = |id: &String| tokens.find(id, now).is_some();
-        assert_eq!([&of_another, &own[0], &own[1]].map(is_kept), [true, false, true]);
+        assert_eq!([&of_another, &busy_tokens[0], &busy_tokens[1]].map(is_kept), [true, false, true]);
     }
 }

@@ -208,9 +208,9 @@ impl PushEndpoint {
 
     /// Adds a request to the backlog count, or fails if the backlog is full.
     async fn count(&self, connector: ConnectorId, inbox: &Inbox, bytes: u64) -> Result<(), Error> {
-        let known = self.counts.lock().get(&connector).copied();
-        let (at, requests, waiting) = match known.filter(is_current) {
-            Some(known) => known,
+        let cached = self.counts.lock().get(&connector).copied();
+        let (at, requests, waiting) = match cached.filter(is_current) {
+            Some(cached) => cached,
             None => {
                 let waiting = inbox.waiting().await?;
                 (Instant::now(), waiting.len(), waiting.iter().map(|w| w.size).sum())

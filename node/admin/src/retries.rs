@@ -262,13 +262,13 @@ impl Retries {
     #[boxed]
     async fn claim(&self, request: &Retryable) -> Result<Claim, Error> {
         let catalog = &self.base.services().catalog;
-        let own = CommandId::generate().to_string();
+        let attempt_id = CommandId::generate().to_string();
         let deadline = Instant::now() + WAIT;
         let mut begin = request.by.clone();
         for _ in 0..MAX_ATTEMPTS {
             let end = begin.step("end");
             if catalog.previous_result(&begin)?.is_none()
-                && self.base.make(&begin, Command::NoteRequest(own.clone())).await?.id == own
+                && self.base.make(&begin, Command::NoteRequest(attempt_id.clone())).await?.id == attempt_id
             {
                 return Ok(Claim::Run(end));
             }

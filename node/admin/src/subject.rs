@@ -72,13 +72,13 @@ impl Subject {
                 }
             }
         }
-        let mut found = BTreeSet::new();
+        let mut table_names = BTreeSet::new();
         for table in tables {
             let name = Vec::from_iter(table.split('.').map(quote::identifier)).join(".");
             // A call can rename its table, and a model can join one that has no rows yet.
             let read = session.relations_of(&format!("SELECT 1 FROM {name}")).await;
-            found.extend(read.unwrap_or_else(|_| [format!("{table:.200}")].into()));
+            table_names.extend(read.unwrap_or_else(|_| [format!("{table:.200}")].into()));
         }
-        Ok(found)
+        Ok(table_names)
     }
 }

@@ -87,10 +87,10 @@ impl UndeleteHandler {
             self.base.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         let deleted = self.deleted_table(&caller, &request.get_ref().table)?;
         let mut notes = Vec::new();
-        if let Some(own) = &deleted.sql {
+        if let Some(sql_table) = &deleted.sql {
             self.base.services().catalog.view().check_undelete(&deleted)?;
             // Its inserted rows are traced to a Silver table, which was deleted with it.
-            let seeds = Views::default().with_deleted(&deleted.table.name, own)?.seeds();
+            let seeds = Views::default().with_deleted(&deleted.table.name, sql_table)?.seeds();
             for seed in seeds {
                 let seed = format!("silver.{seed}");
                 if self.base.table(caller.tenant.id, &seed).is_err() {
@@ -197,7 +197,7 @@ impl UndeleteHandler {
         let views = self.base.views(tenant)?;
         self.require_returnable(&family)?;
         let (record, pin) = match &deleted.sql {
-            Some(own) => Some(self.plan_sql_return(&views, table, own).await?),
+            Some(sql_table) => Some(self.plan_sql_return(&views, table, sql_table).await?),
             None => deleted.was_pinned.then(|| self.plan_return(table, &family)).transpose()?,
         }
         .unzip();
@@ -234,10 +234,10 @@ impl UndeleteHandler {
         &self,
         views: &Views,
         table: &Table,
-        own: &SqlTable,
+        sql_table: &SqlTable,
     ) -> Result<(Pack, PackReturn), Error> {
         let session = self.base.view_session(table.tenant_id)?;
-        let change = session.check_views(views, views.with_deleted(&table.name, own)?).await?;
+        let change = session.check_views(views, views.with_deleted(&table.name, sql_table)?).await?;
         // The command gives the table a record if the others have one.
         let stored = if views.records.is_some() { change.views.outlined() } else { change.views };
         let files = stored.files()?;

@@ -102,7 +102,7 @@ pub(super) fn adopt(globals: &mut Globals) {
     let has_token = globals.token.as_ref().is_none_or(|token| {
         [dir.join(TOKEN), admin_token_file(&dir)]
             .iter()
-            .any(|file| fs::read_to_string(file).is_ok_and(|own| own.trim() == token.trim()))
+            .any(|file| fs::read_to_string(file).is_ok_and(|stored| stored.trim() == token.trim()))
     });
     if globals.server == SERVER
         && globals.flight.is_none()
@@ -117,10 +117,10 @@ pub(super) fn adopt(globals: &mut Globals) {
 fn point_at(globals: &mut Globals, dir: &Path) {
     match address(dir, "admin") {
         // The directory may be untrusted, so nothing is sent to another machine.
-        Some(server) if LOOPBACK.iter().any(|own| server.starts_with(own)) => {
+        Some(server) if LOOPBACK.iter().any(|prefix| server.starts_with(prefix)) => {
             globals.server = server;
             globals.flight = address(dir, "flight")
-                .filter(|flight| LOOPBACK.iter().any(|own| flight.starts_with(own)));
+                .filter(|flight| LOOPBACK.iter().any(|prefix| flight.starts_with(prefix)));
         }
         _ => globals.unserved = Some(dir.to_owned()),
     }
@@ -153,7 +153,7 @@ pub(super) fn own_directory(globals: &Globals) -> Option<PathBuf> {
             || address(dir, "admin").as_ref() == Some(&globals.server);
         is_selected
             && is_own(&dir.join(TOKEN))
-            && fs::read_to_string(dir.join(TOKEN)).is_ok_and(|own| own.trim() == token)
+            && fs::read_to_string(dir.join(TOKEN)).is_ok_and(|stored| stored.trim() == token)
     })
 }
 
@@ -312,13 +312,13 @@ async fn start(ctx: &Context) -> Result<(), Error> {
 }
 
 async fn first_user(mut admin: Admin) -> Result<String, Error> {
-    let known = |done: Result<(), tonic::Status>| match done {
+    let allow_existing = |done: Result<(), tonic::Status>| match done {
         // An interrupted start may already have created it.
         Err(s) if s.code() != tonic::Code::AlreadyExists => Err(explain(&s)),
         _ => Ok(()),
     };
     let tenant = CreateTenantRequest { slug: TENANT.into(), ..Default::default() };
-    known(admin.create_tenant(tenant).await.map(|_| ()))?;
+    allow_existing(admin.create_tenant(tenant).await.map(|_| ()))?;
     let roles = [Role::Admin, Role::Operator, Role::Engineer, Role::Analyst];
     let user = CreateUserRequest {
         tenant: TENANT.into(),
@@ -326,7 +326,7 @@ async fn first_user(mut admin: Admin) -> Result<String, Error> {
         roles: roles.map(i32::from).into(),
         ..Default::default()
     };
-    known(admin.create_user(user).await.map(|_| ()))?;
+    allow_existing(admin.create_user(user).await.map(|_| ()))?;
     let token = CreateTokenRequest {
         tenant: TENANT.into(),
         user: USER.into(),

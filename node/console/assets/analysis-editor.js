@@ -98,9 +98,9 @@
     if (!isRequested && !(isName && token.end === caret) && token.text !== ".") return;
     const [start, end, prefix] = isName ? [token.start, token.end, token.name.toLowerCase()] : [caret, caret, ""];
     const names = (option) => [option.name.toLowerCase(), option.text.toLowerCase()];
-    const found = candidates(all, start).filter((o) => names(o).some((name) => name.startsWith(prefix)));
-    if (!found.length || (!isRequested && found.some((o) => names(o).includes(token.text.toLowerCase())))) return;
-    const options = [...new Map(found.map((o) => [o.text, o])).values()].slice(0, MAX_OPTIONS);
+    const matching = candidates(all, start).filter((o) => names(o).some((name) => name.startsWith(prefix)));
+    if (!matching.length || (!isRequested && matching.some((o) => names(o).includes(token.text.toLowerCase())))) return;
+    const options = [...new Map(matching.map((o) => [o.text, o])).values()].slice(0, MAX_OPTIONS);
     offer = { start, end, options, active: 0, isChosen: isRequested };
     menu.replaceChildren(
       ...options.map((o, n) => element("li", { id: `completion-${n}`, role: "option" }, o.text, element("small", {}, o.hint))),
@@ -174,7 +174,7 @@
     progress.textContent = "Running";
     const body = new URLSearchParams({ ...fields, chart: form.elements.chart.value });
     const content = await load("/sql", "#result", { body, signal: request.signal }).then(
-      (found) => [...found.children],
+      (fresh) => [...fresh.children],
       (error) => [failure(request.signal.aborted ? "The query was cancelled." : error.message)],
     );
     if (request !== running) return;

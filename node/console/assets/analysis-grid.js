@@ -153,18 +153,18 @@
       status.textContent = "Loading…";
       profiles.replaceChildren();
       try {
-        const found = sorted || view.text ? await backend.rows(view, signal) : original;
+        const listing = sorted || view.text ? await backend.rows(view, signal) : original;
         const focused = table.tBodies[0].querySelector("td:focus-within");
         const [y, x] = [focused?.parentElement.sectionRowIndex, focused?.cellIndex];
-        table.tBodies[0].replaceChildren(...found.rows);
-        found.rows[y]?.cells[x].firstElementChild.focus({ preventScroll: true });
-        if (found.sql) grid.elements.q.value = found.sql;
+        table.tBodies[0].replaceChildren(...listing.rows);
+        listing.rows[y]?.cells[x].firstElementChild.focus({ preventScroll: true });
+        if (listing.sql) grid.elements.q.value = listing.sql;
         for (const column of columns) column.head.ariaSort = null;
         if (sorted) sorted.head.ariaSort = sign > 0 ? "ascending" : "descending";
         prepare(grid.parentElement);
         if (!profiles.hidden) profiles.replaceChildren(profileTable(profiled, await backend.profile(view, signal)));
-        const count = `${found.rows.length} ${found.rows.length === 1 ? "row" : "rows"}`;
-        status.textContent = found === original ? "" : found.hasMore ? `First ${count}` : count;
+        const count = `${listing.rows.length} ${listing.rows.length === 1 ? "row" : "rows"}`;
+        status.textContent = listing === original ? "" : listing.hasMore ? `First ${count}` : count;
         if (!profiles.hidden && searched.length > MAX_PROFILED) status.append(" (choose a column for further profiles)");
       } catch (error) {
         if (!signal.aborted) status.textContent = error.message;

@@ -65,11 +65,11 @@
     const part = readsOf(page);
     if (!part) return;
     part.update = async () => {
-      const found = await load(url(), selector, { headers: { "x-console-figures": "1" } });
-      const problem = found.ownerDocument.querySelector("main .failure");
+      const loaded = await load(url(), selector, { headers: { "x-console-figures": "1" } });
+      const problem = loaded.ownerDocument.querySelector("main .failure");
       if (problem) throw new Error(problem.textContent);
-      part.tables = [...new Set([...part.tables, ...(readsOf(found.ownerDocument)?.tables ?? [])])];
-      show(found);
+      part.tables = [...new Set([...part.tables, ...(readsOf(loaded.ownerDocument)?.tables ?? [])])];
+      show(loaded);
     };
     parts.push(part);
   }
@@ -134,14 +134,14 @@
     const boxes = document.querySelectorAll("[data-embed]");
     for (const box of boxes) box.replaceChildren(element("p", { className: "no-rows", role: "status" }, "Loading…"));
     for (const box of boxes) {
-      const found = await load(box.dataset.embed, EMBEDDED, {}).catch((e) => failure(e.message));
-      if ("follow" in box.dataset && !found.matches(".failure")) {
-        follow(found.ownerDocument, () => box.dataset.embed, EMBEDDED, (fresh) => {
+      const loaded = await load(box.dataset.embed, EMBEDDED, {}).catch((e) => failure(e.message));
+      if ("follow" in box.dataset && !loaded.matches(".failure")) {
+        follow(loaded.ownerDocument, () => box.dataset.embed, EMBEDDED, (fresh) => {
           patchChildren(box, fresh);
           prepare(box);
         });
       }
-      box.replaceChildren(...(found.matches(".failure") ? [found] : found.childNodes));
+      box.replaceChildren(...(loaded.matches(".failure") ? [loaded] : loaded.childNodes));
       prepare(box);
     }
     if (!parts.length) return;

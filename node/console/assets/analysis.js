@@ -18,9 +18,9 @@ window.analysis = (() => {
     const response = await fetch(url, { method, body, signal, headers: { "x-console": "text", ...headers } });
     const text = await response.text();
     if (!response.ok) throw new Error(text);
-    const found = new DOMParser().parseFromString(text, "text/html").querySelector(selector);
-    if (!found) throw new Error("The session has ended. Reload the page to sign in.");
-    return found;
+    const part = new DOMParser().parseFromString(text, "text/html").querySelector(selector);
+    if (!part) throw new Error("The session has ended. Reload the page to sign in.");
+    return part;
   }
 
   function centre(target, box) {

@@ -18,9 +18,9 @@
       if (!response.headers.get("content-type")?.startsWith("text/html")) {
         throw new Error(text || response.statusText);
       }
-      const found = new DOMParser().parseFromString(text, "text/html").querySelector(selector);
-      if (!found) location.assign(response.url);
-      return found;
+      const part = new DOMParser().parseFromString(text, "text/html").querySelector(selector);
+      if (!part) location.assign(response.url);
+      return part;
     } catch (error) {
       if (request.signal.aborted) return null;
       throw error instanceof TypeError ? new Error("The node cannot be reached.") : error;
@@ -143,9 +143,9 @@
     clearTimeout(typing);
     const q = input.value;
     try {
-      const found = await load("#names", `/find?${new URLSearchParams({ q })}`);
-      if (!found) return;
-      results.replaceChildren(...found.children);
+      const names = await load("#names", `/find?${new URLSearchParams({ q })}`);
+      if (!names) return;
+      results.replaceChildren(...names.children);
       shown = q;
     } catch (error) {
       results.replaceChildren(failure(error.message));

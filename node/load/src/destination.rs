@@ -72,14 +72,14 @@ fn is_source(
     url: Option<&str>,
 ) -> Result<bool, Error> {
     let config: Value = serde_json::from_str(&connector.config_json).unwrap_or_default();
-    let own = config["url"].as_str().unwrap_or_default();
-    if connector.kind != "files" || own.starts_with('/') {
+    let connector_url = config["url"].as_str().unwrap_or_default();
+    if connector.kind != "files" || connector_url.starts_with('/') {
         return Ok(true);
     }
     // A load from a URL leaves a connector too.
     let all = shards(view, table.tenant_id, &table.streams)?;
     let is_loaded = all.iter().any(|shard| shard.connector_id == connector.id && shard.is_loaded);
-    Ok(!connector.reads_uploads() && !is_loaded && url.is_some_and(|url| url != own))
+    Ok(!connector.reads_uploads() && !is_loaded && url.is_some_and(|url| url != connector_url))
 }
 
 /// Refuses a table of another `owner`, which the user may still choose by name if it `accepts_files`.
@@ -98,7 +98,7 @@ fn taken(table: &str, owner: &str, accepts_files: bool) -> Error {
 /// A pack has a number after its table's name if another pack had that name.
 fn is_named_after(pack: &Pack, table: &str) -> bool {
     let numbered = pack.name().rsplit_once('_').filter(|_| pack.roots().count() == 1);
-    pack.name() == table || numbered.is_some_and(|(own, n)| own == table && n.parse::<u8>().is_ok())
+    pack.name() == table || numbered.is_some_and(|(stem, n)| stem == table && n.parse::<u8>().is_ok())
 }
 
 /// Returns the stream that receives an entity's files.
@@ -122,8 +122,8 @@ fn column_types(lake: &Lake, table: &Table, hash: &str) -> Result<Vec<(String, F
         return Ok(Vec::new());
     }
     let pack = lake.pack(hash)?;
-    let own = pack.entities().iter().filter(|entity| entity.name() == table.subject);
-    Ok(own.flat_map(Entity::fields).map(|def| (def.name.clone(), def.kind)).collect())
+    let entities = pack.entities().iter().filter(|entity| entity.name() == table.subject);
+    Ok(entities.flat_map(Entity::fields).map(|def| (def.name.clone(), def.kind)).collect())
 }
 
 /// Returns the types that undone loads gave to columns after a load. The table keeps such a type if
@@ -191,23 +191,23 @@ impl Destination {
                 return Ok(to);
             };
             let is_taken = match &to.connector {
-                Some(own) if is_chosen => is_source(&view, &table, own, input)?,
+                Some(connector) if is_chosen => is_source(&view, &table, connector, input)?,
                 _ => false,
             };
             if is_taken {
-                let own = to.connector_name.insert(format!("{name}-loads"));
+                let loads_name = to.connector_name.insert(format!("{name}-loads"));
                 to.connector =
-                    view.connector_by_name(lake.tenant, own)?.filter(|c| deleted_at(c).is_none());
+                    view.connector_by_name(lake.tenant, loads_name)?.filter(|c| deleted_at(c).is_none());
             } else if to.connector.is_none() {
                 let all = view.scan::<Connectors>(&lake.tenant)?.into_iter().map(|(_, c)| c);
-                let own = all.filter(|c| c.name == name && deleted_at(c) > Some(table.created_at));
-                to.connector = own.filter(|c| c.kind == "files").max_by_key(deleted_at);
+                let deleted = all.filter(|c| c.name == name && deleted_at(c) > Some(table.created_at));
+                to.connector = deleted.filter(|c| c.kind == "files").max_by_key(deleted_at);
             }
             for operation in view.operations(table.id) {
-                if let Operation { state: OperationState::Committed, row_keys: Some(own), .. } =
+                if let Operation { state: OperationState::Committed, row_keys: Some(row_keys), .. } =
                     operation?
                 {
-                    to.last_row_keys = Some(own);
+                    to.last_row_keys = Some(row_keys);
                     break;
                 }
             }
@@ -357,11 +357,11 @@ impl Destination {
             return Ok(());
         };
         let settings = self.settings();
-        let own = settings["url"].as_str().unwrap_or("another source");
-        if connector.kind == "files" && url.map_or(own.starts_with("upload:"), |url| url == own) {
+        let connector_url = settings["url"].as_str().unwrap_or("another source");
+        if connector.kind == "files" && url.map_or(connector_url.starts_with("upload:"), |url| url == connector_url) {
             return Ok(());
         }
-        Err(invalid(format!("connector {} already reads {own}", self.name)).advise(
+        Err(invalid(format!("connector {} already reads {connector_url}", self.name)).advise(
             "; choose another table name with {}, or run `{}`",
             [Step::ChooseTable.into(), Step::DeleteConnector.on(&self.name)],
         ))

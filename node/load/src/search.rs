@@ -47,8 +47,8 @@ impl Target {
     /// Finds a text column by its name or by its header in the file.
     fn column(&self, name: &str) -> Option<String> {
         let plain = |name: &str| name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
-        let similar = || self.text_columns.iter().find(|own| plain(own) == plain(name));
-        self.text_columns.iter().find(|own| *own == name).or_else(similar).cloned()
+        let similar = || self.text_columns.iter().find(|column| plain(column) == plain(name));
+        self.text_columns.iter().find(|column| *column == name).or_else(similar).cloned()
     }
 
     /// Defines the index, keeping its other settings. Returns whether the pack changed.

@@ -234,8 +234,8 @@ impl Job<'_> {
             }
             result = LoadResult { tables: loaded?, skipped: tables.skipped, ..result };
             for outcome in emptied {
-                match result.tables.iter_mut().find(|own| own.table == outcome.table) {
-                    Some(own) => own.deleted += outcome.deleted,
+                match result.tables.iter_mut().find(|listed| listed.table == outcome.table) {
+                    Some(listed) => listed.deleted += outcome.deleted,
                     None => result.tables.push(outcome),
                 }
             }

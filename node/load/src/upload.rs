@@ -71,19 +71,19 @@ impl Uploads {
         let mut files: Vec<_> = inputs.iter().filter_map(Spooled::of).collect();
         files.dedup();
         let mut all = self.all.lock();
-        if let Some(known) = all.iter().find(|upload| upload.files == files) {
-            return Ok(known.clone());
+        if let Some(existing) = all.iter().find(|upload| upload.files == files) {
+            return Ok(existing.clone());
         }
         let name = format!("{}-{}", sanitize(table), uuid::Uuid::new_v4().simple());
         let store = lake.services.store.clone();
         let prefix = paths::uploads(lake.tenant, &name);
         let place = store.below(&prefix)?;
         let copied = Arc::<AtomicU64>::default();
-        let own = files.clone();
+        let owned_files = files.clone();
         let count = Arc::clone(&copied);
         let stop = self.stop.clone();
         let task = tokio::spawn(async move {
-            for file in own {
+            for file in owned_files {
                 if !stop.is_cancelled() && file.link(&store, &prefix).await? {
                     count.fetch_add(size(&file.path), Ordering::Relaxed);
                 } else {

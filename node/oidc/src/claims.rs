@@ -91,10 +91,10 @@ pub(crate) fn person(
     let get =
         |name: &str| [token, info].into_iter().map(|from| claim(from, name)).find(|v| !v.is_null());
     let text = |name: &str| {
-        let found = get(name)
+        let claim = get(name)
             .and_then(Value::as_str)
             .filter(|text| (1..=MAX_CLAIM_BYTES).contains(&text.len()));
-        found.map(str::to_owned).ok_or_else(|| rejected(format_args!("it lacks the claim {name}")))
+        claim.map(str::to_owned).ok_or_else(|| rejected(format_args!("it lacks the claim {name}")))
     };
     let email = match (&provider.options.email_claim, text("email")) {
         (Some(name), _) => text(name)?,
@@ -148,7 +148,7 @@ fn require_verified(
 ) -> Result<(), Error> {
     let flag = |name: &str| {
         let mut sources = [token, info].into_iter().filter(|from| {
-            from["email"].as_str().is_some_and(|own| own.eq_ignore_ascii_case(email))
+            from["email"].as_str().is_some_and(|claimed| claimed.eq_ignore_ascii_case(email))
         });
         sources.find_map(|from| from.get(name)).map(is_true)
     };

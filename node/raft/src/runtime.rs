@@ -84,7 +84,7 @@ pub struct RaftRuntime {
     port: RaftPort,
     lead: LeaderTracker,
     restraint: VoteGuard,
-    found: HardState,
+    initial_hard_state: HardState,
     proposer: Option<JoinHandle<()>>,
     watchers: [JoinHandle<()>; 2],
     runtime: Option<Runtime>,
@@ -177,12 +177,12 @@ impl RaftRuntime {
             let snapshots = SnapshotDir::open(&snapshot_dir)
                 .map_err(|e| open_error("snapshots", &snapshot_dir, &e))?;
             let log = log.purging_below(snapshots.durable());
-            let found = log.hard_state();
+            let hard_state = log.hard_state();
             let recovery = startup::recover(ready_state.as_ref(), trusted, &snapshots, &log)?;
-            Ok::<_, Error>((snapshots, log, recovery, found))
+            Ok::<_, Error>((snapshots, log, recovery, hard_state))
         })
         .await;
-        let (snapshots, log, recovery, found) = opened.map_err(|e| {
+        let (snapshots, log, recovery, hard_state) = opened.map_err(|e| {
             Error::new(ErrorCode::Internal, format!("recovering the catalog failed: {e}"))
         })??;
         tracing::info!(?recovery, "the catalog's state is ready for Raft");
@@ -221,7 +221,7 @@ impl RaftRuntime {
             port,
             lead,
             restraint,
-            found,
+            initial_hard_state: hard_state,
             proposer: Some(proposer),
             watchers,
             runtime: None,
@@ -235,10 +235,10 @@ impl RaftRuntime {
     /// Fails if Raft has stopped.
     #[boxed]
     pub async fn is_member(&self) -> Result<bool, Error> {
-        let known = self.raft.with_raft_state(|state| {
+        let has_members = self.raft.with_raft_state(|state| {
             state.membership_state.effective().membership().nodes().next().is_some()
         });
-        known.await.map_err(|e| stopped_error(&e))
+        has_members.await.map_err(|e| stopped_error(&e))
     }
 
     /// Creates a single-node cluster.
@@ -277,7 +277,7 @@ impl RaftRuntime {
 
     /// Returns the vote and log position found on disk at startup.
     pub fn initial_hard_state(&self) -> HardState {
-        self.found
+        self.initial_hard_state
     }
 
     /// Returns a reader for the current vote and log position.

@@ -88,17 +88,17 @@ impl Adopter {
 
     /// Adopts a step's records. All I/O precedes the first commit, so a corrupt file changes
     /// nothing.
-    pub async fn adopt(&mut self, found: &UnreferencedFile, step: &Step) -> Result<(), Failure> {
-        let Some(id) = shard_of(&found.footer) else { return refused("it holds no records") };
-        let origin = self.origin(&found.footer, id)?;
+    pub async fn adopt(&mut self, file: &UnreferencedFile, step: &Step) -> Result<(), Failure> {
+        let Some(id) = shard_of(&file.footer) else { return refused("it holds no records") };
+        let origin = self.origin(&file.footer, id)?;
         for run in &origin.runs {
-            self.register_run(&found.footer, id, &origin, run).await?;
+            self.register_run(&file.footer, id, &origin, run).await?;
         }
         let epoch = self.claim(id).await?;
         let Some(shard) = self.services.catalog.view().get::<Shards>(&id)? else {
             return refused(format!("shard {id} does not exist"));
         };
-        let commits = self.write(found, step, &shard, epoch, &origin).await?;
+        let commits = self.write(file, step, &shard, epoch, &origin).await?;
         for (i, mut commit) in commits.into_iter().enumerate() {
             if commit.deliveries.iter().any(|part| part.compared.is_some()) {
                 siblings::compare(&self.services.catalog.view(), &shard, &mut commit)?;
@@ -196,7 +196,7 @@ impl Adopter {
     /// one commit. A repacked file is rewritten into normal-sized commits of one run each.
     async fn write(
         &mut self,
-        found: &UnreferencedFile,
+        file: &UnreferencedFile,
         step: &Step,
         shard: &Shard,
         epoch: ShardEpoch,
@@ -205,20 +205,20 @@ impl Adopter {
         let services = Arc::clone(&self.services);
         let target = Target {
             services: &services,
-            found,
+            unreferenced: file,
             origin,
             shard,
             epoch,
             position: &step.position,
             end: step.to,
         };
-        let reader = FileReader::open(&services.store, &found.path, found.size).await?;
+        let reader = FileReader::open(&services.store, &file.path, file.size).await?;
         let mut rows = reader.read_range(step.from..step.to, None).await?;
         let mut at = step.from;
         let mut draft = None::<CommitBuilder<'_>>;
         let mut commits = Vec::new();
         while let Some(batch) = rows.try_next().await? {
-            let end = follow(&batch, shard, at, &found.path)?;
+            let end = follow(&batch, shard, at, &file.path)?;
             let first = at;
             while at < end {
                 let Some((run, next)) = origin.run_at(at) else {
@@ -261,17 +261,17 @@ impl Adopter {
         let Some(record) = record else {
             return refused(format!("run {} is not in the backup", run.run));
         };
-        let known = self.is_used(shard, &run.pack)?;
+        let is_used = self.is_used(shard, &run.pack)?;
         let catalog = &self.services.catalog;
         let packs = &self.services.packs;
-        let pipeline = match known {
+        let pipeline = match is_used {
             true => {
                 let pack = packs.pack(catalog, &run.pack)?;
                 pack_cache::pipeline(catalog, shard, &record, &pack)?
             }
             false => packs.pipeline(catalog, shard, &record)?,
         };
-        if !known {
+        if !is_used {
             self.replaced_packs.insert(run.pack.clone(), pipeline.pack_hash().to_owned());
         }
         Ok(Arc::new(pipeline))

@@ -175,16 +175,16 @@ async fn replace(
 }
 
 /// Builds a catalog entry for an unreferenced file.
-fn entry(found: &UnreferencedFile) -> FileEntry {
-    let (first, last) = span(found).map_or((0, 0), |span| (*span.start(), *span.end()));
+fn entry(unreferenced: &UnreferencedFile) -> FileEntry {
+    let (first, last) = span(unreferenced).map_or((0, 0), |span| (*span.start(), *span.end()));
     let file = DataFile {
-        id: found.footer.file,
-        path: found.path.clone(),
-        size: found.size,
-        rows: found.rows,
+        id: unreferenced.footer.file,
+        path: unreferenced.path.clone(),
+        size: unreferenced.size,
+        rows: unreferenced.rows,
         partition: String::new(),
         time_range: (0, 0),
-        created_at: found.written_at,
+        created_at: unreferenced.written_at,
         hidden: None,
         statistics: Vec::new(),
     };
@@ -273,9 +273,9 @@ mod tests {
     fn files_are_recovered_from_their_compacted_file() {
         let sources = [packed(1, 4), packed(5, 40), packed(5, 8)];
         // File 9 still exists but was compacted. File 50 was never compacted.
-        let found = cut([1, 2, 3, 4, 5, 6, 9, 41, 50].into_iter(), &sources, |v| v != 9 && v != 41);
+        let pieces = cut([1, 2, 3, 4, 5, 6, 9, 41, 50].into_iter(), &sources, |v| v != 9 && v != 41);
         assert_eq!(
-            found,
+            pieces,
             [
                 (vec![1, 2, 3, 4], Some(1), false),
                 (vec![5, 6, 9], Some(5), true),
@@ -295,9 +295,9 @@ mod tests {
 
     #[test]
     fn groups_respect_the_command_input_limit() {
-        let found = cut(1..=600, &[packed(1, 600)], |_| true);
+        let pieces = cut(1..=600, &[packed(1, 600)], |_| true);
         assert_eq!(
-            found.iter().map(|(files, ..)| files.len()).collect::<Vec<_>>(),
+            pieces.iter().map(|(files, ..)| files.len()).collect::<Vec<_>>(),
             [MAX_INPUTS, MAX_INPUTS, 600 - 2 * MAX_INPUTS]
         );
     }

@@ -20,7 +20,7 @@ use lakewright_storage::table::{DataFile, StreamCounts, schemas};
 /// Context shared by all commits of one file.
 pub(crate) struct Target<'a> {
     pub services: &'a Services,
-    pub found: &'a UnreferencedFile,
+    pub unreferenced: &'a UnreferencedFile,
     pub origin: &'a Origin,
     pub shard: &'a Shard,
     pub epoch: ShardEpoch,
@@ -99,7 +99,7 @@ impl<'a> CommitBuilder<'a> {
         let tenant = self.target.shard.tenant_id;
         let at = self.ingested_at;
         if self.target.origin.packed {
-            let (source, day) = bronze_place(&self.target.found.path)?;
+            let (source, day) = bronze_place(&self.target.unreferenced.path)?;
             let key = |file| Key::Bronze { tenant, source, day, file };
             append(
                 &mut self.bronze,
@@ -164,24 +164,24 @@ impl<'a> CommitBuilder<'a> {
 
     /// Finishes the files and returns the commit command.
     pub async fn finish(mut self) -> Result<CommitBronze, WorkError> {
-        let Target { services, found, origin, shard, epoch, position, end } = *self.target;
+        let Target { services, unreferenced, origin, shard, epoch, position, end } = *self.target;
         let span = Span::Offsets { first: self.first, end: self.next };
         let run =
             OriginRun { from: 0, pack: self.checks.pack_hash().to_owned(), ..self.run.clone() };
-        let mut deliveries = Delivery::recorded_in(origin, &found.path)?;
+        let mut deliveries = Delivery::recorded_in(origin, &unreferenced.path)?;
         deliveries.retain_mut(|part| {
             let others = part.offsets.without(&(self.first..self.next).into());
             part.offsets = part.offsets.without(&others);
             !origin.packed || !part.offsets.is_empty()
         });
-        let own = Origin { runs: vec![run.clone()], packed: true, ..origin.clone() };
-        let own = Delivery::record_in(own, &deliveries);
+        let run_origin = Origin { runs: vec![run.clone()], packed: true, ..origin.clone() };
+        let run_origin = Delivery::record_in(run_origin, &deliveries);
         let footer = |file: FileId| Footer {
             // Only the last part of a split file has a known source position.
             next: (self.next == end).then(|| position.clone()),
             run: Some(run.run),
             pack: Some(run.pack.clone()),
-            origin: Some(own.clone()),
+            origin: Some(run_origin.clone()),
             ..services.footer(
                 shard.tenant_id,
                 shard.bronze_table,
@@ -194,13 +194,13 @@ impl<'a> CommitBuilder<'a> {
         let mut files = finish(self.bronze.take(), &footer).await?;
         if !origin.packed {
             files.push(DataFile {
-                id: found.footer.file,
-                path: found.path.clone(),
-                size: found.size,
-                rows: found.rows,
-                partition: found.path.parse::<Key>()?.partition(),
+                id: unreferenced.footer.file,
+                path: unreferenced.path.clone(),
+                size: unreferenced.size,
+                rows: unreferenced.rows,
+                partition: unreferenced.path.parse::<Key>()?.partition(),
                 time_range: self.time_range,
-                created_at: found.written_at,
+                created_at: unreferenced.written_at,
                 hidden: None,
                 statistics: Vec::new(),
             });

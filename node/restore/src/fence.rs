@@ -24,18 +24,18 @@ pub(super) async fn take_lake(store: &Store, backup: &Backup, finished: u32) -> 
         Err(Error::new(ErrorCode::Conflict, why))
     };
     refuse_outdated().await?;
-    let found = ClusterMarker::read_intact(store).await?;
+    let stored_marker = ClusterMarker::read_intact(store).await?;
     let stored = archive::list(store).await?.backups;
     let is_foreign =
         !stored.is_empty() && stored.iter().all(|of| of.cluster_id != backup.cluster_id);
-    if found.is_none() && is_foreign {
+    if stored_marker.is_none() && is_foreign {
         let why = format!("{store} has only the backups of another cluster; check storage.url");
         return Err(Error::new(ErrorCode::Conflict, why));
     }
-    let found = found.map_or(0, |marker| marker.incarnation);
-    let next = found.max(u64::from(backup.incarnation.max(finished))) + 1;
-    let own = ClusterMarker::raise(store, &ClusterMarker::new(backup.cluster_id, next)).await?;
+    let marked = stored_marker.map_or(0, |marker| marker.incarnation);
+    let next = marked.max(u64::from(backup.incarnation.max(finished))) + 1;
+    let raised = ClusterMarker::raise(store, &ClusterMarker::new(backup.cluster_id, next)).await?;
     refuse_outdated().await?;
-    u32::try_from(own)
-        .map_err(|e| Error::new(ErrorCode::Internal, format!("incarnation {own}: {e}")))
+    u32::try_from(raised)
+        .map_err(|e| Error::new(ErrorCode::Internal, format!("incarnation {raised}: {e}")))
 }

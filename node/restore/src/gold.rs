@@ -45,7 +45,7 @@ fn incomplete(
 ) -> Result<Vec<(Table, GoldBuild, Vec<SilverFile>)>, Error> {
     let view = services.catalog.view();
     let missing: BTreeSet<&str> = inventory.missing.iter().map(|m| m.path.as_str()).collect();
-    let mut found = Vec::new();
+    let mut damaged_builds = Vec::new();
     for id in inventory.missing.iter().map(|m| m.table).collect::<BTreeSet<_>>() {
         let table = view.table(id)?;
         if table.layer != Layer::Gold {
@@ -53,8 +53,8 @@ fn incomplete(
         }
         let files = view.table_snapshot(&table, None)?.files;
         for (_, build) in view.scan::<GoldBuilds>(&id)? {
-            let own = files.iter().filter(|f| build.files.contains(&f.file.id)).cloned();
-            let (gone, intact): (Vec<_>, Vec<_>) = own.partition(|f| {
+            let build_files = files.iter().filter(|f| build.files.contains(&f.file.id)).cloned();
+            let (gone, intact): (Vec<_>, Vec<_>) = build_files.partition(|f| {
                 f.vector
                     .iter()
                     .map(|v| &v.path)
@@ -62,11 +62,11 @@ fn incomplete(
                     .any(|path| missing.contains(path.as_str()))
             });
             if !gone.is_empty() {
-                found.push((table.clone(), build, intact));
+                damaged_builds.push((table.clone(), build, intact));
             }
         }
     }
-    Ok(found)
+    Ok(damaged_builds)
 }
 
 /// Describes a recovered build of the mart that `last` belongs to.

@@ -431,8 +431,8 @@ async fn adopt(
     let total = plan.steps.len();
     let mut last_report = tokio::time::Instant::now();
     for (done, step) in plan.steps.iter().enumerate() {
-        let found = &files[step.file];
-        let Some(shard) = shard_of(&found.footer) else { continue };
+        let file = &files[step.file];
+        let Some(shard) = shard_of(&file.footer) else { continue };
         if stopped.contains(&shard) {
             report.lost.push(lost(
                 step.file,
@@ -440,8 +440,8 @@ async fn adopt(
             ));
             continue;
         }
-        match adopter.adopt(found, step).await {
-            Ok(()) => report.adopted(services, found, step)?,
+        match adopter.adopt(file, step).await {
+            Ok(()) => report.adopted(services, file, step)?,
             Err(Failure::Refused(why)) => {
                 stopped.insert(shard);
                 report.lost.push(lost(step.file, why));

@@ -83,22 +83,22 @@ fn of_shard(
     refused: &mut Vec<Refused>,
 ) -> Vec<(Order, Step)> {
     let labels: Vec<FileSpan> = mine.iter().map(|i| label(&files[*i].footer)).collect();
-    let found = chain(base, &labels);
-    let mut pieces = found.pieces;
+    let chained = chain(base, &labels);
+    let mut pieces = chained.pieces;
     // Only the last part of a split file has a source position.
-    let known = pieces
+    let usable = pieces
         .iter()
         .rposition(|p| files[mine[p.file]].footer.next.is_some())
         .map_or(0, |last| last + 1);
-    let in_doubt = found.in_doubt && known == pieces.len();
-    for piece in pieces.drain(known..) {
+    let in_doubt = chained.in_doubt && usable == pieces.len();
+    for piece in pieces.drain(usable..) {
         refused.push(Refused {
             file: mine[piece.file],
             why: "the source position after its records is unknown".to_owned(),
         });
     }
     let end = pieces.last().map_or(base.next, |p| p.to);
-    for file in found.beyond {
+    for file in chained.beyond {
         let shard = shard_of(&files[mine[file]].footer);
         let first = labels[file].first;
         let shard = shard.map(|s| s.to_string()).unwrap_or_default();
@@ -155,7 +155,7 @@ mod tests {
 
     const EPOCH: u64 = (1 << 40) | 5;
 
-    fn found(shard: u64, first: u64, end: u64, written_at: i64, run: u128) -> UnreferencedFile {
+    fn unreferenced(shard: u64, first: u64, end: u64, written_at: i64, run: u128) -> UnreferencedFile {
         let id = Uuid::from_u128;
         let footer = Footer {
             cluster: ClusterId(id(1)),
@@ -193,12 +193,12 @@ mod tests {
     fn shards_are_interleaved_by_upload_time() {
         // The clock moved back for shard 1's second file. Ties are ordered by run.
         let files = [
-            found(2, 0, 5, 20, 1),
-            found(1, 4, 9, 5, 1),
-            found(1, 0, 4, 10, 1),
-            found(3, 0, 1, 30, 8),
-            found(4, 0, 1, 30, 7),
-            found(1, 9, 10, 40, 9),
+            unreferenced(2, 0, 5, 20, 1),
+            unreferenced(1, 4, 9, 5, 1),
+            unreferenced(1, 0, 4, 10, 1),
+            unreferenced(3, 0, 1, 30, 8),
+            unreferenced(4, 0, 1, 30, 7),
+            unreferenced(1, 9, 10, 40, 9),
         ];
         let plan = plan(&files, at_zero);
         assert_eq!(order(&files, &plan), ["1/0", "1/4", "2/0", "4/0", "3/0", "1/9"]);
@@ -211,13 +211,13 @@ mod tests {
 
     #[test]
     fn each_rejected_file_has_a_reason() {
-        let mut silver = found(1, 0, 1, 1, 1);
+        let mut silver = unreferenced(1, 0, 1, 1, 1);
         silver.footer.owner = Owner::Bucket(0);
         let files = [
-            found(1, 0, 4, 1, 1),
-            found(1, 6, 8, 2, 1),
-            found(1, 8, 9, 3, 1),
-            found(2, 0, 3, 1, 1),
+            unreferenced(1, 0, 4, 1, 1),
+            unreferenced(1, 6, 8, 2, 1),
+            unreferenced(1, 8, 9, 3, 1),
+            unreferenced(2, 0, 3, 1, 1),
             silver,
         ];
         let shard_base = |f: &Footer| {
@@ -242,7 +242,7 @@ mod tests {
 
     #[test]
     fn earlier_parts_use_the_position_of_a_later_part() {
-        let mut files = [found(1, 0, 4, 1, 1), found(1, 4, 6, 2, 1), found(1, 6, 7, 3, 1)];
+        let mut files = [unreferenced(1, 0, 4, 1, 1), unreferenced(1, 4, 6, 2, 1), unreferenced(1, 6, 7, 3, 1)];
         files[0].footer.next = None;
         let positions = |files: &[UnreferencedFile]| {
             plan(files, at_zero).steps.into_iter().map(|s| s.position.0).collect::<Vec<_>>()

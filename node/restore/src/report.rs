@@ -127,14 +127,14 @@ impl Report {
     pub(crate) fn adopted(
         &mut self,
         services: &Services,
-        found: &UnreferencedFile,
+        file: &UnreferencedFile,
         step: &Step,
     ) -> Result<(), Error> {
-        let source = source(services, found)?;
+        let source = source(services, file)?;
         let sum = self.adopted.entry(source).or_default();
         sum.files += 1;
         sum.records += step.to - step.from;
-        self.adopted_until = self.adopted_until.max(Some(found.written_at));
+        self.adopted_until = self.adopted_until.max(Some(file.written_at));
         if step.in_doubt {
             self.in_doubt += step.to - step.from;
         }
@@ -266,15 +266,15 @@ false => "the old nodes cannot restart; join each one again with an empty data d
     }
 }
 
-fn source(services: &Services, found: &UnreferencedFile) -> Result<String, Error> {
+fn source(services: &Services, file: &UnreferencedFile) -> Result<String, Error> {
     let view = services.catalog.view();
     let tenant = view
-        .get::<Tenants>(&found.footer.tenant)
+        .get::<Tenants>(&file.footer.tenant)
         .map_err(Error::from)?
-        .map_or_else(|| found.footer.tenant.to_string(), |t| t.slug);
-    let Some(origin) = &found.footer.origin else { return Ok(tenant) };
+        .map_or_else(|| file.footer.tenant.to_string(), |t| t.slug);
+    let Some(origin) = &file.footer.origin else { return Ok(tenant) };
     let connector =
-        view.get::<Connectors>(&(found.footer.tenant, origin.connector)).map_err(Error::from)?;
+        view.get::<Connectors>(&(file.footer.tenant, origin.connector)).map_err(Error::from)?;
     let connector = connector.map_or_else(|| origin.connector.to_string(), |c| c.name);
     Ok(format!("{tenant}/{connector}/{}", origin.stream))
 }

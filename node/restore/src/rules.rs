@@ -37,14 +37,14 @@ impl Pinned {
         if pack.name == PinViews::PACK {
             let mut views = Views::parse(&pack.contents())?.unwrap_or_default();
             if let Some(versions) = view.get::<TableRecordVersions>(&tenant)? {
-                let stored = view.scan::<TableRecords>(&tenant)?.into_iter().map(|(_, own)| own);
+                let stored = view.scan::<TableRecords>(&tenant)?.into_iter().map(|(_, table)| table);
                 views = views.with_records(Records::parse(versions, stored, None)?);
             }
             definitions = views.definitions();
         }
         if definitions.is_empty() {
-            for (name, own) in pack.relations() {
-                let queries = Vec::from_iter(own.query);
+            for (name, relation) in pack.relations() {
+                let queries = Vec::from_iter(relation.query);
                 definitions.insert(name, Definition { queries, ..Definition::default() });
             }
         }
@@ -73,7 +73,7 @@ impl Relations {
             BTreeSet::from_iter(view.scan::<PackPins>(&tenant)?.into_iter().map(|pin| pin.1));
         let records = view.get::<TableRecordVersions>(&tenant)?;
         if std::mem::replace(&mut self.records, records) != records {
-            self.pinned.retain(|_, own| own.pack.name != PinViews::PACK);
+            self.pinned.retain(|_, pin| pin.pack.name != PinViews::PACK);
         }
         if rules == *self.rules && pins.iter().eq(self.pinned.keys()) {
             return Ok(());
@@ -86,15 +86,15 @@ impl Relations {
         }
         // The rules under a name stay current only if its relation was dropped, not renamed.
         self.definitions
-            .retain(|name, _| rules.vacated.get(name).is_some_and(|own| own.renamed_to.is_none()));
+            .retain(|name, _| rules.vacated.get(name).is_some_and(|vacated| vacated.renamed_to.is_none()));
         let mut pinned = Vec::from_iter(self.pinned.values());
-        pinned.sort_by_key(|own| !Pack::BUILTIN.contains(&own.pack.name.as_str()));
-        self.definitions.extend(pinned.iter().flat_map(|own| own.definitions.clone()));
+        pinned.sort_by_key(|pin| !Pack::BUILTIN.contains(&pin.pack.name.as_str()));
+        self.definitions.extend(pinned.iter().flat_map(|pin| pin.definitions.clone()));
         self.rules = Arc::new(rules);
         for (_, table) in view.scan::<Tables>(&(tenant, Layer::Silver))? {
             let Some(hash) = table.pack.as_ref().filter(|_| table.buckets > 0) else { continue };
             let pack = match self.pinned.get(hash) {
-                Some(own) => Some(Arc::clone(&own.pack)),
+                Some(pin) => Some(Arc::clone(&pin.pack)),
                 None => view.get::<Packs>(hash)?.map(Arc::new),
             };
             self.names.insert(table.name.clone(), table.id);
@@ -132,13 +132,13 @@ impl LaterRules {
             let Some(record) = catalog.view().get::<Tenants>(&tenant)? else { continue };
             // The saved rules of a deleted table lack the later restrictions.
             let deleted = catalog.view().deleted_tables(tenant)?;
-            for own in deleted.iter().filter(|own| !own.rules.grants.is_empty()) {
-                let on = Securable::Schema(own.address().0.to_owned());
-                let all = own.rules.grants.iter().map(|of| Grant { on: on.clone(), ..of.clone() });
+            for deleted_table in deleted.iter().filter(|deleted_table| !deleted_table.rules.grants.is_empty()) {
+                let on = Securable::Schema(deleted_table.address().0.to_owned());
+                let all = deleted_table.rules.grants.iter().map(|of| Grant { on: on.clone(), ..of.clone() });
                 let revoke = GrantCommand::RevokeOnDeleted(all.map(Revocation::InSchema).collect());
                 catalog.propose("restore", Command::Grants(tenant, revoke)).await?;
                 let slug = &record.slug;
-                let name = own.qualified();
+                let name = deleted_table.qualified();
                 notes.push(format!("in tenant {slug}, grant {name} again if you undelete it"));
             }
             let mut restored = Relations::default();
@@ -148,14 +148,14 @@ impl LaterRules {
             merger.discard_policies();
             merger.withhold_redefined();
             merger.discard_memberships();
-            let Merger { mut rules, notes: own, .. } = merger;
+            let Merger { mut rules, notes: merge_notes, .. } = merger;
             for grantee in grantees(&rules) {
                 let Grantee::User(id) = grantee else { continue };
                 if catalog.view().get::<Users>(&(tenant, id))?.is_none() {
                     rules.forget(&grantee);
                 }
             }
-            notes.extend(own.iter().map(|note| format!("in tenant {}, {note}", record.slug)));
+            notes.extend(merge_notes.iter().map(|note| format!("in tenant {}, {note}", record.slug)));
             if rules != *restored.rules {
                 let action = "keep the restrictions since the backup".to_owned();
                 catalog
@@ -176,7 +176,7 @@ fn grantees(rules: &AccessRules) -> BTreeSet<Grantee> {
     for group in rules.groups.values() {
         all.extend(group.provided.iter().copied().map(Grantee::User).chain(group.members.clone()));
     }
-    let policies = rules.row_security.values().flat_map(|own| own.policies.values());
+    let policies = rules.row_security.values().flat_map(|security| security.policies.values());
     all.extend(policies.flat_map(|policy| policy.to.clone()));
     all
 }
@@ -209,12 +209,12 @@ impl<'a> Merger<'a> {
         let grants = || old.grants.iter().chain(&new.grants);
         let mut grantees = BTreeSet::from_iter(grants().map(|grant| grant.to.clone()));
         grantees.retain(|to| !matches!(to, Grantee::Group(name) if !new.groups.contains_key(name)));
-        let mut own = Self { restored, latest, grantees, rules, notes: Vec::new() };
+        let mut merger = Self { restored, latest, grantees, rules, notes: Vec::new() };
         // Default privileges sort before the tables that fall back on them.
         for on in BTreeSet::from_iter(grants().map(|grant| &grant.on)) {
-            own.limit(on, new, on);
+            merger.limit(on, new, on);
         }
-        own
+        merger
     }
 
     /// Grants on an object what both the backup and `last` do, in which it is `known_as`. Returns
@@ -224,7 +224,7 @@ impl<'a> Merger<'a> {
         for to in &self.grantees {
             let mut kept = held(last, to, known_as);
             // A preset grants each relation once, so it could not repeat a discarded grant.
-            let is_preset = matches!(to, Grantee::Group(name) if self.rules.groups.get(name).is_some_and(|own| own.preset.is_some()));
+            let is_preset = matches!(to, Grantee::Group(name) if self.rules.groups.get(name).is_some_and(|group| group.preset.is_some()));
             if !is_preset {
                 kept = &kept & &held(&self.restored.rules, to, on);
             }
@@ -247,14 +247,14 @@ impl<'a> Merger<'a> {
     fn follow_tables(&mut self) {
         let restored = self.restored;
         let latest = self.latest;
-        for (id, own) in &restored.tables {
+        for (id, restored_table) in &restored.tables {
             let Some(last) = latest.tables.get(id) else { continue };
-            let [name, known_as] = [own, last].map(|of| format!("silver.{}", of.table.name));
+            let [name, known_as] = [restored_table, last].map(|of| format!("silver.{}", of.table.name));
             self.limit(&securable(&name), &last.rules, &securable(&known_as));
             let both =
                 [restored.rules.row_security.get(&name), last.rules.row_security.get(&known_as)];
             self.rules.row_security.remove(&name);
-            if let Some(security) = both.into_iter().flatten().max_by_key(|own| own.is_enabled) {
+            if let Some(security) = both.into_iter().flatten().max_by_key(|security| security.is_enabled) {
                 let restricted = security.policies.values().filter(|policy| policy.is_restrictive);
                 let is_gone = |to: &Grantee| matches!(to, Grantee::Group(group) if !latest.rules.groups.contains_key(group));
                 if restricted.flat_map(|policy| &policy.to).any(is_gone) {
@@ -264,11 +264,11 @@ impl<'a> Merger<'a> {
             }
             let mut masks = BTreeSet::new();
             if let Some((new, old)) =
-                last.pack.as_ref().zip(own.pack.as_ref()).filter(|(new, old)| new.hash != old.hash)
+                last.pack.as_ref().zip(restored_table.pack.as_ref()).filter(|(new, old)| new.hash != old.hash)
             {
-                ColumnMask::keep(&mut masks, new, old, &[&own.table]);
+                ColumnMask::keep(&mut masks, new, old, &[&restored_table.table]);
             }
-            masks.extend(last.rules.masks.iter().filter(|mask| mask.concerns(&own.table)).cloned());
+            masks.extend(last.rules.masks.iter().filter(|mask| mask.concerns(&restored_table.table)).cloned());
             self.rules.masks.append(&mut masks);
         }
     }
@@ -276,22 +276,22 @@ impl<'a> Merger<'a> {
     /// Takes back the later changes of row security that can only have admitted more rows.
     fn discard_policies(&mut self) {
         let restored = self.restored;
-        for (table, old) in restored.rules.row_security.iter().filter(|(_, own)| own.is_enabled) {
-            let Some(own) = self.rules.row_security.get_mut(table).filter(|own| own.is_enabled)
+        for (table, old) in restored.rules.row_security.iter().filter(|(_, security)| security.is_enabled) {
+            let Some(security) = self.rules.row_security.get_mut(table).filter(|security| security.is_enabled)
             else {
                 // Enabling it on a mart would lift the refusal that the policies of an input cause.
                 self.withhold(table, "its row security was disabled after the backup");
                 continue;
             };
-            if *own != *old {
+            if *security != *old {
                 self.notes.push(format!(
                     "review the policies of {table}, which changed after the backup"
                 ));
             }
-            own.policies
+            security.policies
                 .retain(|name, policy| policy.is_restrictive || old.policies.contains_key(name));
             for (name, policy) in old.policies.iter().filter(|(_, policy)| policy.is_restrictive) {
-                own.policies.entry(name.clone()).or_insert_with(|| policy.clone());
+                security.policies.entry(name.clone()).or_insert_with(|| policy.clone());
             }
         }
     }
@@ -300,13 +300,13 @@ impl<'a> Merger<'a> {
     fn withhold_redefined(&mut self) {
         let restored = self.restored;
         let latest = self.latest;
-        for (name, own) in &restored.definitions {
-            if latest.definitions.get(name).is_none_or(|last| last.queries != own.queries) {
+        for (name, definition) in &restored.definitions {
+            if latest.definitions.get(name).is_none_or(|last| last.queries != definition.queries) {
                 self.withhold(name, "it was changed after the backup");
             }
         }
-        for (table, own) in &mut self.rules.row_security {
-            for (name, policy) in &mut own.policies {
+        for (table, security) in &mut self.rules.row_security {
+            for (name, policy) in &mut security.policies {
                 let mut reads = policy.bound().into_iter().flat_map(|names| names.reads.keys());
                 let Some(read) = reads.find(|read| restored.differs(latest, read)) else {
                     continue;
@@ -324,13 +324,13 @@ impl<'a> Merger<'a> {
         let rules = self.rules.clone();
         for (name, group) in &mut self.rules.groups {
             let within = rules.memberships(&Grantee::Group(name.clone()));
-            let mut policies = rules.row_security.values().flat_map(|own| own.policies.values());
+            let mut policies = rules.row_security.values().flat_map(|security| security.policies.values());
             let may_restrict = policies.any(|policy| {
                 policy.is_restrictive && !policy.to.is_disjoint(&within)
                     || policy.condition.to_lowercase().contains("pg_has_role")
             });
             let earlier = self.restored.rules.groups.get(name);
-            let kept = earlier.map(|own| &own.members & &group.members).unwrap_or_default();
+            let kept = earlier.map(|earlier_group| &earlier_group.members & &group.members).unwrap_or_default();
             if !may_restrict {
                 group.members = kept;
             } else if kept != group.members {

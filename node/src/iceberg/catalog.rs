@@ -90,8 +90,8 @@ impl RestCatalog {
         }
         let body = match route {
             Route::Config { warehouse: Some(name) } if name != caller.tenant_slug => {
-                let own = &caller.tenant_slug;
-                let message = format!("warehouse {name:?} does not exist; this token's is {own:?}");
+                let warehouse = &caller.tenant_slug;
+                let message = format!("warehouse {name:?} does not exist; this token's is {warehouse:?}");
                 return Err(Failure::missing("NoSuchWarehouseException", message));
             }
             Route::Config { .. } => {
@@ -141,8 +141,8 @@ impl RestCatalog {
 
     fn find(&self, caller: &Principal, layer: Layer, name: &str) -> Result<TableName, Failure> {
         let table = TableName { tenant_id: caller.tenant_id, layer, name: name.to_owned() };
-        let found = self.base.services().catalog.view().publishable(&table);
-        found
+        let publishable = self.base.services().catalog.view().publishable(&table);
+        publishable
             .map_err(Error::from)?
             .map(|_| table)
             .ok_or_else(|| no_such_table(layer.as_str(), name))

@@ -48,7 +48,7 @@ struct ReaderRole {
     region: String,
     sts_endpoint: Option<String>,
     is_aws: bool,
-    own: AwsCredentialProvider,
+    node_provider: AwsCredentialProvider,
     /// Credentials and their time of issue, by token and URL.
     issued: Cache<(TokenId, String), (i64, Properties)>,
 }
@@ -77,7 +77,7 @@ impl StoreAccess {
             arn,
             is_aws: compatible.is_none(),
             sts_endpoint: rest.sts_endpoint.clone().or(compatible),
-            own: s3::build(&store, &bucket)?.credentials().clone(),
+            node_provider: s3::build(&store, &bucket)?.credentials().clone(),
             region: store.region,
             issued: Cache::new(CACHE_ENTRIES),
         };
@@ -129,13 +129,13 @@ impl ReaderRole {
     }
 
     async fn client(&self) -> Result<aws_sdk_sts::Client, Error> {
-        let own =
-            self.own.get_credential().await.map_err(|_| failed("the node has no credentials"))?;
-        let own = Credentials::new(&own.key_id, &own.secret_key, own.token.clone(), None, "node");
+        let node_credentials =
+            self.node_provider.get_credential().await.map_err(|_| failed("the node has no credentials"))?;
+        let node_credentials = Credentials::new(&node_credentials.key_id, &node_credentials.secret_key, node_credentials.token.clone(), None, "node");
         let mut config = aws_sdk_sts::Config::builder()
             .behavior_version(BehaviorVersion::latest())
             .region(Region::new(self.region.clone()))
-            .credentials_provider(own)
+            .credentials_provider(node_credentials)
             .http_client(NetworkPolicy::Private.aws_client())
             .retry_config(RetryConfig::standard())
             .timeout_config(TimeoutConfig::builder().operation_timeout(TIMEOUT).build());

@@ -30,7 +30,7 @@ impl Process {
 
     /// Reads the current values. Those that the operating system does not provide are left out.
     pub fn samples(&self) -> Samples {
-        let known = |bytes: u64| (bytes > 0).then_some(bytes as f64);
+        let if_measured = |bytes: u64| (bytes > 0).then_some(bytes as f64);
         let cpu = ProcessTime::try_now().ok().map(|time| time.as_duration().as_secs_f64());
         let disk = rustix::fs::statvfs(self.data_dir.as_path()).ok();
         let mut out = Samples::default();
@@ -38,8 +38,8 @@ impl Process {
         for (name, value) in [
             (names::PROCESS_START, Some(seconds(self.started_at))),
             (names::PROCESS_CPU, cpu),
-            (names::PROCESS_MEMORY, known(memory::resident_bytes())),
-            (names::MEMORY_LIMIT, known(memory::limit_bytes())),
+            (names::PROCESS_MEMORY, if_measured(memory::resident_bytes())),
+            (names::MEMORY_LIMIT, if_measured(memory::limit_bytes())),
             (names::PROCESS_FILES, fs::read_dir("/proc/self/fd").ok().map(|d| d.count() as f64)),
             (names::PROCESS_MAX_FILES, max_open_files()),
             (names::DISK_FREE, disk.as_ref().map(|d| d.f_bavail as f64 * d.f_frsize as f64)),

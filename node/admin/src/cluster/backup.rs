@@ -55,7 +55,7 @@ impl BackupHandler {
     ) -> Result<pb::ListBackupsResponse, Error> {
         self.base.caller(&request, "", Action::ManageBackups)?;
         let listing = self.backups.list().await?;
-        let held = self
+        let hold_end = self
             .base
             .services()
             .catalog
@@ -70,7 +70,7 @@ impl BackupHandler {
         Ok(pb::ListBackupsResponse {
             backups,
             unreadable: listing.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect(),
-            held_until: held.map(time),
+            held_until: hold_end.map(time),
             next_page_token,
         })
     }
@@ -139,7 +139,7 @@ impl BackupHandler {
         request: Request<pb::ReleaseBackupRequest>,
     ) -> Result<pb::ReleaseBackupResponse, Error> {
         let caller = self.base.caller(&request, "", Action::ManageBackups)?;
-        let held = self
+        let was_held = self
             .base
             .services()
             .catalog
@@ -147,9 +147,9 @@ impl BackupHandler {
             .cluster()
             .map_err(Error::from)?
             .is_some_and(|c| c.held_until.is_some());
-        if held {
+        if was_held {
             self.base.propose(&caller.principal, "", Command::HoldObjects { until: None }).await?;
         }
-        Ok(pb::ReleaseBackupResponse { released: held })
+        Ok(pb::ReleaseBackupResponse { released: was_held })
     }
 }

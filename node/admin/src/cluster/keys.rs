@@ -37,10 +37,10 @@ impl ClusterHandler {
         let key_fingerprint = self.base.keys().current.fingerprint();
         let mut resealed = 0;
         loop {
-            let found = find_stale_secrets(&self.base.services().catalog.view(), &key_fingerprint)
+            let stale_secrets = find_stale_secrets(&self.base.services().catalog.view(), &key_fingerprint)
                 .map_err(Error::from)?;
-            let is_last = found.is_empty();
-            let batch = reencrypt_batch(self.base.keys(), found)?;
+            let is_last = stale_secrets.is_empty();
+            let batch = reencrypt_batch(self.base.keys(), stale_secrets)?;
             resealed += batch.len() as u64;
             let batch = Reseal { fingerprint: is_last.then(|| key_fingerprint.clone()), ..batch };
             match self.base.propose(&caller.principal, "", Command::Reseal(batch)).await {
@@ -56,15 +56,15 @@ impl ClusterHandler {
 }
 
 /// Re-encrypts the first batch of secrets with the current key.
-fn reencrypt_batch(keys: &KeyRing, mut found: StaleSecrets) -> Result<Reseal, Error> {
-    found.secrets.truncate(BATCH);
-    found.webhooks.truncate(BATCH - found.secrets.len());
+fn reencrypt_batch(keys: &KeyRing, mut stale_secrets: StaleSecrets) -> Result<Reseal, Error> {
+    stale_secrets.secrets.truncate(BATCH);
+    stale_secrets.webhooks.truncate(BATCH - stale_secrets.secrets.len());
     let seal = |purpose: Purpose<'_>, old: &SealedSecret| {
         keys.reseal(purpose, &old.sealed)
             .map(|sealed| SealedSecret { sealed, version: old.version })
     };
     let mut out = Reseal::default();
-    for (key, old) in found.secrets {
+    for (key, old) in stale_secrets.secrets {
         let purpose = Purpose::ConnectorField {
             tenant: key.0,
             connector: key.1,
@@ -74,12 +74,12 @@ fn reencrypt_batch(keys: &KeyRing, mut found: StaleSecrets) -> Result<Reseal, Er
         let new = seal(purpose, &old)?;
         out.secrets.push((key, old, new));
     }
-    for (key, old) in found.webhooks {
+    for (key, old) in stale_secrets.webhooks {
         let new =
             seal(Purpose::Webhook { tenant: key.0, name: &key.1, version: old.version }, &old)?;
         out.webhooks.push((key, old, new));
     }
-    for old in found.ticket_keys {
+    for old in stale_secrets.ticket_keys {
         let sealed = keys.reseal(Purpose::TicketKey { id: old.id }, &old.sealed)?;
         out.ticket_keys.push((old.clone(), RingKey { sealed, ..old }));
     }

@@ -112,8 +112,8 @@ impl ClusterHandler {
         let expires_at = caller.principal.cap_expiry(Some(requested)).unwrap_or(requested);
         let token = JoinToken { created_at, expires_at, used_by: None };
         let command = Command::CreateJoinToken { hash, token };
-        let own = command.created_id();
-        if self.base.make(&by, command).await?.id != own {
+        let new_id = command.created_id();
+        if self.base.make(&by, command).await?.id != new_id {
             let message = "this request already created a join token, which cannot be shown again; if \
                  you lost it, retry with a new request_id and let the first token expire";
             return Err(Error::new(ErrorCode::AlreadyExists, message));

@@ -45,8 +45,8 @@ impl ClusterHandler {
             (false, false, names) => {
                 let paused = self.base.services().catalog.view().paused_integrations(None)?;
                 let resume = |name: &String| {
-                    let found = paused.get(name).cloned().map(SiteCommand::Resume);
-                    found.ok_or_else(|| not_found(format_args!("paused integration {name:?}")))
+                    let resume = paused.get(name).cloned().map(SiteCommand::Resume);
+                    resume.ok_or_else(|| not_found(format_args!("paused integration {name:?}")))
                 };
                 names.iter().map(resume).collect()
             }

@@ -158,7 +158,7 @@ fn require_known_issuer(cx: Context<'_>, provider: &str) -> Result<(), Error> {
     let issuer = provider["issuer"].as_str().unwrap_or_default();
     let view = cx.handler.base.services().catalog.view();
     for tenant in [cx.id(), cx.caller.principal.tenant_id] {
-        if view.get::<IdentityProviders>(&tenant)?.is_some_and(|known| known.issuer == issuer) {
+        if view.get::<IdentityProviders>(&tenant)?.is_some_and(|provider| provider.issuer == issuer) {
             return Ok(());
         }
     }
@@ -187,7 +187,7 @@ fn require_no_data(cx: Context<'_>, change: &pb::ConfigurationChange) -> Result<
 fn redacted(message: &str, request: &pb::ApplyConfigurationRequest) -> String {
     let is_given = |text: &&str| {
         let files = request.files.iter().flat_map(|file| [&file.path, &file.content]);
-        files.chain(request.variables.values()).any(|given| given.contains(*text))
+        files.chain(request.variables.values()).any(|variable| variable.contains(*text))
     };
     quote::redact(message, &Vec::from_iter(message.split(['"', '\'']).filter(is_given)))
 }

@@ -46,11 +46,11 @@ fn typed<T: DeserializeOwned>(place: &str, value: Value) -> Result<T, Error> {
 impl Files {
     /// Fails if a path is repeated, or a file uses a variable that has no value.
     pub(super) fn new(
-        given: &[pb::ConfigurationFile],
+        sent_files: &[pb::ConfigurationFile],
         variables: Variables,
     ) -> Result<Self, Error> {
         let mut texts = BTreeMap::new();
-        for pb::ConfigurationFile { path, content } in given {
+        for pb::ConfigurationFile { path, content } in sent_files {
             let content = content.trim_start_matches('\u{feff}');
             variables.in_text(content).map_err(|e| within(path, e))?;
             if texts.insert(path.clone(), content.to_owned()).is_some() {
@@ -120,7 +120,7 @@ impl Files {
         path: &str,
     ) -> Result<Option<BTreeMap<String, T>>, Error> {
         let Some(all) = self.take_yaml::<BTreeMap<String, Value>>(path)? else { return Ok(None) };
-        let read = |(name, value)| typed(&format!("{path}: {name}"), value).map(|own| (name, own));
+        let read = |(name, value)| typed(&format!("{path}: {name}"), value).map(|typed_value| (name, typed_value));
         all.into_iter().map(read).collect::<Result<_, _>>().map(Some)
     }
 

@@ -191,10 +191,10 @@ mod tests {
     #[test]
     fn a_value_changes_no_structure() {
         let yaml = |text| serde_yaml_ng::from_str::<Value>(text).unwrap();
-        let given = "a: ${var.a}\nb: [${var.n}]\nc: ${json.n}\nd: ${other}\ne: \"${var.q}\"";
+        let template = "a: ${var.a}\nb: [${var.n}]\nc: ${json.n}\nd: ${other}\ne: \"${var.q}\"";
         let wanted = r#"{a: 'x: ${var.a} # y', b: ['7'], c: 7, d: '${other}', e: "O'B \"\\n\n"}"#;
-        assert_eq!(variables().parse(given, &[]).unwrap(), yaml(wanted));
-        let text = variables().in_yaml(given, &[]).unwrap();
+        assert_eq!(variables().parse(template, &[]).unwrap(), yaml(wanted));
+        let text = variables().in_yaml(template, &[]).unwrap();
         assert_eq!(serde_yaml_ng::from_str::<Value>(&text).unwrap(), yaml(wanted));
         assert_eq!(variables().in_yaml("a: v${var.n} # why", &[]).unwrap(), "a: v7 # why");
         assert!(variables().in_text("${var.b}").is_err());
@@ -202,13 +202,13 @@ mod tests {
 
     #[test]
     fn a_value_ends_no_quoted_text_in_sql() {
-        for (given, wanted) in [
+        for (template, wanted) in [
             ("'it''s ${var.q}' = ${var.n}", "'it''s O''B \"\\n\n' = 7"),
             ("-- it's\n\"${var.q}\"", "-- it's\n\"O'B \"\"\\n\n\""),
             ("E'\\'${var.q}'", "E'\\'O\\'B \"\\\\n\n'"),
             ("1 -- ${var.q}", "1 -- O'B \"\\n "),
         ] {
-            assert_eq!(variables().in_sql(given).unwrap(), wanted);
+            assert_eq!(variables().in_sql(template).unwrap(), wanted);
         }
     }
 }

@@ -254,8 +254,8 @@ impl Walk {
     }
 
     fn name(&mut self, view: &View<'_>, table: TableId) -> Result<String, Error> {
-        if let Some(known) = self.names.get(&table) {
-            return Ok(known.clone());
+        if let Some(cached_name) = self.names.get(&table) {
+            return Ok(cached_name.clone());
         }
         let name =
             view.get::<TableIds>(&table).map_err(Error::from)?.map(|t| t.name).unwrap_or_default();

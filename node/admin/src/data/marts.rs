@@ -112,20 +112,20 @@ impl MartHandler {
     /// Finds a mart by its plain or qualified name.
     pub(crate) fn mart(&self, tenant: TenantId, name: &str) -> Result<Mart, Error> {
         let all = self.base.engine().session(tenant, None)?.marts()?;
-        let known: Vec<String> = all.iter().map(|(_, m)| m.name.clone()).collect();
-        let found = all
+        let available: Vec<String> = all.iter().map(|(_, m)| m.name.clone()).collect();
+        let matching_marts = all
             .into_iter()
             .map(|(_, mart)| mart)
             .filter(|m| m.name == name || format!("{}.{}", m.layer, m.name) == name);
-        found.min_by_key(|mart| mart.layer).ok_or_else(|| {
-            not_found(format_args!("mart {name:?} (available marts: {})", known.join(", ")))
+        matching_marts.min_by_key(|mart| mart.layer).ok_or_else(|| {
+            not_found(format_args!("mart {name:?} (available marts: {})", available.join(", ")))
         })
     }
 
     pub(crate) async fn mart_status(&self, tenant: TenantId, mart: &Mart) -> Result<Status, Error> {
-        let mut found =
+        let mut statuses =
             status(self.base.services(), self.base.engine(), tenant, Some(mart), now_us()).await?;
-        found.pop().ok_or_else(|| not_found(format_args!("mart {:?}", mart.name)))
+        statuses.pop().ok_or_else(|| not_found(format_args!("mart {:?}", mart.name)))
     }
 
     /// Finds a table. If it is that of a mart without a build, the error gives the reason.

@@ -93,9 +93,9 @@ impl ModelHandler {
     /// Returns a tenant's fully uploaded models.
     async fn models(&self, tenant: TenantId) -> Result<BTreeMap<String, pb::Model>, Error> {
         let root = paths::models(tenant);
-        let mut found = self.base.services().store.inner().list(Some(&Path::from(root.as_str())));
+        let mut listing = self.base.services().store.inner().list(Some(&Path::from(root.as_str())));
         let mut models: BTreeMap<String, pb::Model> = BTreeMap::new();
-        while let Some(file) = found.try_next().await.map_err(|e| store_error(&e))? {
+        while let Some(file) = listing.try_next().await.map_err(|e| store_error(&e))? {
             let rest = file.location.as_ref().strip_prefix(&root).unwrap_or_default();
             let Some((name, file_name)) =
                 rest.strip_prefix("/model=").and_then(|rest| rest.split_once('/'))

@@ -39,11 +39,11 @@ impl TableHandler {
         &self,
         caller: &Caller,
         table: &Table,
-        held: &HashMap<String, u64>,
+        held_files: &HashMap<String, u64>,
     ) -> Result<pb::Table, Error> {
         let mut message = convert::table(table);
         if table.layer == Layer::Silver && table.buckets > 0 && table.parent.is_none() {
-            message.held_files = table.streams.iter().filter_map(|stream| held.get(stream)).sum();
+            message.held_files = table.streams.iter().filter_map(|stream| held_files.get(stream)).sum();
         }
         if table.layer == Layer::Silver
             && authorize(&caller.principal, Action::ReadQuality, table.tenant_id).is_ok()
@@ -74,11 +74,11 @@ impl TableHandler {
         }
         let key = |t: &Table| pages::key(&[&(t.layer as u8), &t.name]);
         let (rows, next_page_token) = page(all, r.page_size, &r.page_token, key)?;
-        let held = held_by_stream(&self.base.services().catalog.view(), caller.tenant.id)?;
+        let held_files = held_by_stream(&self.base.services().catalog.view(), caller.tenant.id)?;
         Ok(pb::ListTablesResponse {
             tables: rows
                 .iter()
-                .map(|t| self.table_message(&caller, t, &held))
+                .map(|t| self.table_message(&caller, t, &held_files))
                 .collect::<Result<_, _>>()?,
             next_page_token,
             latest_version,
@@ -102,7 +102,7 @@ impl TableHandler {
     ) -> Result<pb::DescribeTableResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let table = self.base.table(caller.tenant.id, &request.get_ref().table)?;
-        if self.base.listing(&caller)?.is_some_and(|own| !own.is_granted(table.layer, &table.name))
+        if self.base.listing(&caller)?.is_some_and(|session| !session.is_granted(table.layer, &table.name))
         {
             return Err(not_found(format_args!("table {:?}", request.get_ref().table)));
         }
@@ -137,7 +137,7 @@ impl TableHandler {
                 lag_commits: waiting,
                 key_buckets,
             };
-        let held = held_by_stream(&view, caller.tenant.id)?;
+        let held_files = held_by_stream(&view, caller.tenant.id)?;
         drop(view);
         let rule = intake::policy_of(self.base.services(), &table)?.map(|policy| policy.rule);
         let slice = match rule {
@@ -150,7 +150,7 @@ impl TableHandler {
             slice,
             records_path: table.records_path.clone().unwrap_or_default(),
             mode: rule.map(lakewright_load::mode_name).unwrap_or_default().to_owned(),
-            table: Some(self.table_message(&caller, &table, &held)?),
+            table: Some(self.table_message(&caller, &table, &held_files)?),
             columns,
             buckets: buckets.into_iter().map(bucket).collect(),
             rebuild: self.table_rebuild(&table).filter(|_| caller.can(Action::ReadTables)),

@@ -125,7 +125,7 @@ fn written_by(all: &[Feed], wanted: impl Fn(&Connector) -> bool) -> String {
 fn key_columns(entity: &Entity) -> Vec<String> {
     let column = |path: &Path| {
         let def = entity.key_column(path)?;
-        let is_same = matches!(&def.source, FieldSource::Path(own, _) if own == path);
+        let is_same = matches!(&def.source, FieldSource::Path(source_path, _) if source_path == path);
         (is_same && def.name == def.display_name()).then(|| match def.kind {
             FieldType::Text => format!("nullif(trim(\"{}\"), '')", def.name),
             _ => format!("\"{}\"", def.name),
@@ -186,8 +186,8 @@ impl UniqueKeyHandler {
             return Ok(());
         }
         // A check that fails is repeated after the same interval.
-        let known = last.map_or(0, |last| last.duplicates);
-        checked.insert(table.id, LastCheck { at: Instant::now(), rows: 0, duplicates: known });
+        let last_duplicates = last.map_or(0, |last| last.duplicates);
+        checked.insert(table.id, LastCheck { at: Instant::now(), rows: 0, duplicates: last_duplicates });
         let tenant = services.catalog.view().get::<Tenants>(&table.tenant_id)?;
         let Some((tenant, pack)) = tenant.zip(self.base.defining_pack(table)?) else {
             return Ok(());
@@ -203,7 +203,7 @@ impl UniqueKeyHandler {
         }
         let count = self.check_keys(&tenant, table).await?.duplicates;
         let name = &table.name;
-        if count > known {
+        if count > last_duplicates {
             let message = format!("{count} rows of {name} repeat the key of another row").advise(
                 "; run `{}` to merge them and to compare keys by value",
                 [Step::RepairTable.on(name)],
@@ -255,9 +255,9 @@ impl UniqueKeyHandler {
         let mut feeds = Vec::new();
         let mut loaded = Vec::new();
         for stream in &table.streams {
-            let own = services.catalog.view().feeds(table.tenant_id, stream)?;
-            loaded.extend(load_scopes(&own));
-            feeds.extend(own);
+            let stream_feeds = services.catalog.view().feeds(table.tenant_id, stream)?;
+            loaded.extend(load_scopes(&stream_feeds));
+            feeds.extend(stream_feeds);
         }
         // A database guarantees its own keys, but not those of a load.
         let has_loads = feeds.iter().any(Feed::is_loaded);

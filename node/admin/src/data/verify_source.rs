@@ -41,11 +41,11 @@ impl VerifyHandler {
                 .advise("; run `{}`", [Step::ResumeConnector.on(name)]);
             return Err(Error::new(ErrorCode::Conflict, why));
         }
-        let found = source.discover().await.map_err(|e| {
+        let discovered = source.discover().await.map_err(|e| {
             Error::new(ErrorCode::Unavailable, format!("cannot read from connector {name:?}: {e}"))
         })?;
         let tables = services.catalog.view().tables(tenant)?;
-        let mut streams: Vec<String> = found.into_iter().map(|stream| stream.name).collect();
+        let mut streams: Vec<String> = discovered.into_iter().map(|stream| stream.name).collect();
         streams.retain(|stream| {
             (r.stream.is_empty() || r.stream == *stream)
                 && tables.iter().any(|t| t.layer == Layer::Silver && t.streams.contains(stream))
@@ -93,19 +93,19 @@ impl VerifyHandler {
     }
 }
 
-fn message((found, remaining): (Comparison, u64)) -> pb::SourceComparison {
+fn message((comparison, remaining): (Comparison, u64)) -> pb::SourceComparison {
     pb::SourceComparison {
-        table: found.table,
-        source_rows: found.source_rows,
-        silver_rows: found.silver_rows,
-        rejected: found.rejected,
-        missing: found.missing,
-        changed: found.changed,
-        surplus: found.surplus,
-        differing_ranges: found.ranges.len() as u64,
+        table: comparison.table,
+        source_rows: comparison.source_rows,
+        silver_rows: comparison.silver_rows,
+        rejected: comparison.rejected,
+        missing: comparison.missing,
+        changed: comparison.changed,
+        surplus: comparison.surplus,
+        differing_ranges: comparison.ranges.len() as u64,
         remaining,
-        lost: found.losses.lost.into_iter().collect(),
-        approximated: found.losses.approximated.into_iter().collect(),
+        lost: comparison.losses.lost.into_iter().collect(),
+        approximated: comparison.losses.approximated.into_iter().collect(),
         ..Default::default()
     }
 }

@@ -77,7 +77,7 @@ pub(super) fn allowance(view: &View<'_>, session: TokenKey) -> Result<Option<All
 /// Returns the tokens of people that outlast `end`. Those of administrators, which must work during
 /// an outage of the provider, and those that an administrator created are exempt.
 fn exceeding(view: &View<'_>, tenant: TenantId, end: Option<i64>) -> Result<Vec<Token>, Error> {
-    let mut found = Vec::new();
+    let mut tokens = Vec::new();
     for (key, _) in view.scan::<TokenIds>(&tenant)? {
         let Some(token) = tokens::by_id(view, key)? else { continue };
         if token.revoked_at.is_some() || earlier(token.expires_at, end) == token.expires_at {
@@ -90,10 +90,10 @@ fn exceeding(view: &View<'_>, tenant: TenantId, end: Option<i64>) -> Result<Vec<
         let parent = detail.parent.map(|key| tokens::by_id(view, key)).transpose()?.flatten();
         let is_own = parent.map_or(is_person, |parent| parent.user_id == user.id);
         if is_own && detail.kind == TokenKind::Api && !user.roles.contains(&Role::Admin) {
-            found.push(token);
+            tokens.push(token);
         }
     }
-    Ok(found)
+    Ok(tokens)
 }
 
 impl IdentityHandler {
@@ -148,12 +148,12 @@ impl IdentityHandler {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
         let view = self.base.services().catalog.view();
         let tenant = caller.tenant.id;
-        let found = match sign_in_limit(&view, tenant)?.filter(|_| caller.can(Action::ManageTokens))
+        let long_lived = match sign_in_limit(&view, tenant)?.filter(|_| caller.can(Action::ManageTokens))
         {
             Some(seconds) => exceeding(&view, tenant, requested_expiry(seconds, now_us()))?,
             None => Vec::new(),
         };
-        self.describe_limit(&view, &caller, &found)
+        self.describe_limit(&view, &caller, &long_lived)
     }
 
     pub(crate) async fn set_token_limit(
@@ -167,13 +167,13 @@ impl IdentityHandler {
         let by = self.base.requester(&caller, &r.request_id, &r)?.expecting(expected);
         check_limit(r.seconds)?;
         let end = requested_expiry(r.seconds, now_us());
-        let mut found = exceeding(&self.base.services().catalog.view(), tenant, end)?;
-        found.iter_mut().for_each(|token| token.expires_at = end);
-        let shortened = found.iter().filter_map(|token| Some((token.id, end?))).collect();
+        let mut long_lived = exceeding(&self.base.services().catalog.view(), tenant, end)?;
+        long_lived.iter_mut().for_each(|token| token.expires_at = end);
+        let shortened = long_lived.iter().filter_map(|token| Some((token.id, end?))).collect();
         let seconds = (r.seconds > 0).then_some(r.seconds);
         let limit = IdentityCommand::LimitTokens { tenant, seconds, shortened };
         self.base.make(&by, Command::Identity(limit)).await?;
-        self.describe_limit(&self.base.services().catalog.view(), &caller, &found)
+        self.describe_limit(&self.base.services().catalog.view(), &caller, &long_lived)
     }
 
     fn describe_limit(
@@ -184,11 +184,11 @@ impl IdentityHandler {
     ) -> Result<pb::TokenLimit, Error> {
         let by = &caller.principal;
         let tenant = caller.tenant.id;
-        let own = allowance(view, (by.tenant_id, by.token_id))?.filter(|_| by.tenant_id == tenant);
+        let caller_allowance = allowance(view, (by.tenant_id, by.token_id))?.filter(|_| by.tenant_id == tenant);
         let seconds = view.get::<TokenLimits>(&tenant)?;
         Ok(pb::TokenLimit {
             seconds: seconds.unwrap_or(0),
-            own_seconds: own.map_or(0, |allowed| allowed.seconds),
+            own_seconds: caller_allowance.map_or(0, |allowed| allowed.seconds),
             exceeding: self.describe_with_users(view, exceeding)?,
             etag: seconds.etag(),
         })

@@ -60,16 +60,16 @@ impl IdentityHandler {
 
     pub(super) async fn accept_invitation(
         &self,
-        given: &pb::InvitationCredentials,
+        credentials: &pb::InvitationCredentials,
         actor: &mut Actor,
     ) -> Result<Proof, Error> {
         let ended = || {
             unauthenticated("this invitation was already used or has expired; ask for a new one")
         };
-        let hash: [u8; 32] = Sha256::digest(&given.code).into();
+        let hash: [u8; 32] = Sha256::digest(&credentials.code).into();
         let token = self.base.services().catalog.view().get::<Tokens>(&hash)?;
         let token =
-            token.filter(|_| given.code.starts_with(INVITATION_PREFIX)).ok_or_else(ended)?;
+            token.filter(|_| credentials.code.starts_with(INVITATION_PREFIX)).ok_or_else(ended)?;
         let user = self.base.user(token.tenant_id, &token.user_id.to_string())?;
         actor.tenant = user.tenant_id;
         actor.user = user.email.clone();
@@ -77,27 +77,27 @@ impl IdentityHandler {
             return Err(ended());
         }
         self.check_passwords_allowed(user.tenant_id)?;
-        self.set_password(user, &given.new_password, Credential::Token((token.tenant_id, token.id)))
+        self.set_password(user, &credentials.new_password, Credential::Token((token.tenant_id, token.id)))
             .await
     }
 
     pub(super) async fn prove_password(
         &self,
         tenant: &str,
-        given: &pb::PasswordCredentials,
+        credentials: &pb::PasswordCredentials,
         actor: &mut Actor,
     ) -> Result<Proof, Error> {
-        let email = given.email.trim().to_lowercase();
-        let found = self.find_password(tenant, given.email.trim(), actor)?;
+        let email = credentials.email.trim().to_lowercase();
+        let account = self.find_password(tenant, credentials.email.trim(), actor)?;
         let logins = Arc::clone(&self.logins);
         let from = client(actor.client.address);
         logins.failures.check(&counters(&email, from), Instant::now())?;
-        let text = given.password.clone();
+        let text = credentials.password.clone();
         // Checking again while holding the only permit makes the limit exact for parallel attempts.
         let verify = move || {
             logins.failures.check(&counters(&email, from), Instant::now())?;
-            let is_right = password::verify(found.as_ref().map(|(_, stored)| stored), &text);
-            found.filter(|_| is_right).ok_or_else(|| {
+            let is_right = password::verify(account.as_ref().map(|(_, stored)| stored), &text);
+            account.filter(|_| is_right).ok_or_else(|| {
                 logins.failures.count(&counters(&email, from), Instant::now());
                 unauthenticated(
                     "wrong email address or password; a user of several tenants must also name one",
@@ -107,7 +107,7 @@ impl IdentityHandler {
         let (user, stored) = self.while_hashing(verify).await?;
         self.check_passwords_allowed(user.tenant_id)?;
         let by = Credential::Password(stored.salt);
-        match &given.new_password {
+        match &credentials.new_password {
             Some(new) => self.set_password(user, new, by).await,
             None => Ok(Proof { user, by: Some(by), ends: None, link: None }),
         }
@@ -120,13 +120,13 @@ impl IdentityHandler {
         password: &str,
         client: Client,
     ) -> Result<(), Error> {
-        let given = pb::PasswordCredentials {
+        let credentials = pb::PasswordCredentials {
             email: by.email.clone(),
             password: password.to_owned(),
             new_password: None,
         };
         let mut actor = by.actor(client);
-        let proof = self.prove_password(&by.tenant_slug, &given, &mut actor).await;
+        let proof = self.prove_password(&by.tenant_slug, &credentials, &mut actor).await;
         self.base.engine().activity().login(&actor, "password", proof.as_ref().err());
         match proof {
             Ok(proof) if proof.user.id == by.user_id => Ok(()),

@@ -99,20 +99,20 @@ fn is_plain(url: reqwest::Url) -> bool {
     url.has_host() && !url.authority().contains('@') && url.query().or(url.fragment()).is_none()
 }
 
-fn parse_options(given: &pb::IdentityProvider) -> Result<ProviderOptions, Error> {
+fn parse_options(settings: &pb::IdentityProvider) -> Result<ProviderOptions, Error> {
     let is_label =
         |label: &str| !label.is_empty() && label.chars().all(|c| c.is_alphanumeric() || c == '-');
-    if let Some(bad) = given.domains.iter().find(|domain| !domain.split('.').all(is_label)) {
+    if let Some(bad) = settings.domains.iter().find(|domain| !domain.split('.').all(is_label)) {
         return Err(invalid(format!("{bad:?} is not a domain such as example.com")));
     }
-    if !given.domains.is_empty() && given.default_roles.is_empty() {
+    if !settings.domains.is_empty() && settings.default_roles.is_empty() {
         return Err(invalid("domains restrict only the default roles, and there are none"));
     }
-    let email_claim = Some(given.email_claim.as_str()).filter(|name| !["", "email"].contains(name));
-    if email_claim.is_some() && !given.trust_email {
+    let email_claim = Some(settings.email_claim.as_str()).filter(|name| !["", "email"].contains(name));
+    if email_claim.is_some() && !settings.trust_email {
         return Err(invalid("providers verify only the claim email; another needs --trust-email"));
     }
-    let console_url = Some(given.console_url.trim_end_matches('/')).filter(|url| !url.is_empty());
+    let console_url = Some(settings.console_url.trim_end_matches('/')).filter(|url| !url.is_empty());
     let is_origin = |url: reqwest::Url| {
         matches!(url.scheme(), "http" | "https") && url.path() == "/" && is_plain(url)
     };
@@ -120,44 +120,44 @@ fn parse_options(given: &pb::IdentityProvider) -> Result<ProviderOptions, Error>
         return Err(invalid("the console's URL must have the form https://lake.example.com"));
     }
     Ok(ProviderOptions {
-        domains: given.domains.clone(),
+        domains: settings.domains.clone(),
         email_claim: email_claim.map(str::to_owned),
-        keeps_roles: given.keep_roles,
+        keeps_roles: settings.keep_roles,
         console_url: console_url.map(str::to_owned),
     })
 }
 
-pub(crate) fn parse(given: pb::IdentityProvider) -> Result<IdentityProvider, Error> {
-    let options = parse_options(&given)?;
-    if !given.issuer.parse().is_ok_and(is_plain) {
+pub(crate) fn parse(settings: pb::IdentityProvider) -> Result<IdentityProvider, Error> {
+    let options = parse_options(&settings)?;
+    if !settings.issuer.parse().is_ok_and(is_plain) {
         return Err(invalid("the issuer must be a URL without credentials, query or fragment"));
     }
-    if given.client_id.is_empty() {
+    if settings.client_id.is_empty() {
         return Err(invalid("the client ID is required"));
     }
     let mut mapped = BTreeMap::<String, Vec<Role>>::new();
-    for mapping in given.mappings {
+    for mapping in settings.mappings {
         if mapping.provider_group.is_empty() || mapping.roles.is_empty() {
             return Err(invalid("a mapping needs a group and a role"));
         }
         mapped.entry(mapping.provider_group).or_default().extend(roles(&mapping.roles)?);
     }
-    let scopes = given.scopes.iter().flat_map(|scope| scope.split_whitespace());
+    let scopes = settings.scopes.iter().flat_map(|scope| scope.split_whitespace());
     let scopes: BTreeSet<&str> = scopes.chain(["openid", "email", "profile"]).collect();
     Ok(IdentityProvider {
-        issuer: given.issuer,
-        client_id: given.client_id,
+        issuer: settings.issuer,
+        client_id: settings.client_id,
         scopes: scopes.into_iter().map(str::to_owned).collect(),
-        groups_claim: if given.groups_claim.is_empty() {
+        groups_claim: if settings.groups_claim.is_empty() {
             "groups".to_owned()
         } else {
-            given.groups_claim
+            settings.groups_claim
         },
-        default_roles: roles(&given.default_roles)?,
+        default_roles: roles(&settings.default_roles)?,
         roles: mapped,
         options,
-        trust_email: given.trust_email,
-        max_ttl_seconds: match given.max_ttl_seconds {
+        trust_email: settings.trust_email,
+        max_ttl_seconds: match settings.max_ttl_seconds {
             0 => SESSION_LIFETIME.as_secs(),
             seconds => seconds,
         },

@@ -97,14 +97,14 @@ impl IdentityHandler {
             },
             Credentials::Token(secret) => self.prove_token(secret, false, actor)?,
             Credentials::Link(secret) => self.prove_token(secret, true, actor)?,
-            Credentials::Password(given) => {
-                Box::pin(self.prove_password(&r.tenant, given, actor)).await?
+            Credentials::Password(password) => {
+                Box::pin(self.prove_password(&r.tenant, password, actor)).await?
             }
-            Credentials::Invitation(given) => {
-                Box::pin(self.accept_invitation(given, actor)).await?
+            Credentials::Invitation(invitation) => {
+                Box::pin(self.accept_invitation(invitation, actor)).await?
             }
-            Credentials::Provider(given) => {
-                match self.finish_flow(&r.tenant, given, actor).await? {
+            Credentials::Provider(callback) => {
+                match self.finish_flow(&r.tenant, callback, actor).await? {
                     (Progress::Done(person), provider) => {
                         Box::pin(self.admit_person(person, &provider, actor)).await?
                     }

@@ -46,17 +46,17 @@ impl IdentityHandler {
         &self,
         r: pb::BeginSingleSignOnRequest,
     ) -> Result<pb::BeginSingleSignOnResponse, Error> {
-        let found = self.tenant_to_sign_in(&r.tenant)?;
+        let named_tenant = self.tenant_to_sign_in(&r.tenant)?;
         let is_named = !r.tenant.is_empty();
-        if r.through_console && (found.is_some() || !is_named) {
-            return self.begin_approval(found.as_ref(), is_named);
+        if r.through_console && (named_tenant.is_some() || !is_named) {
+            return self.begin_approval(named_tenant.as_ref(), is_named);
         }
-        let found = found.ok_or_else(no_provider)?;
-        let client = self.registration(found.id)?.ok_or_else(no_provider)?;
+        let named_tenant = named_tenant.ok_or_else(no_provider)?;
+        let client = self.registration(named_tenant.id)?.ok_or_else(no_provider)?;
         if r.accepts_console && client.provider.options.console_url.is_some() {
-            return self.begin_approval(Some(&found), is_named);
+            return self.begin_approval(Some(&named_tenant), is_named);
         }
-        let Tenant { id: tenant, slug, .. } = found;
+        let Tenant { id: tenant, slug, .. } = named_tenant;
         // With one URI for all tenants, one tenant's provider could obtain the codes of another's.
         let redirect = (!r.redirect_base.is_empty()).then(|| format!("{}/{slug}", r.redirect_base));
         let _permit = self.provider_permit(tenant).await?;
@@ -100,24 +100,24 @@ impl IdentityHandler {
     pub(super) async fn finish_flow(
         &self,
         slug: &str,
-        given: &pb::ProviderCredentials,
+        credentials: &pb::ProviderCredentials,
         actor: &mut Actor,
     ) -> Result<(Progress, IdentityProvider), Error> {
-        let flow: Flow = self.open_flow(&given.flow)?;
+        let flow: Flow = self.open_flow(&credentials.flow)?;
         let client = self.registration(flow.tenant)?.ok_or_else(no_provider)?;
         actor.tenant = flow.tenant;
-        let is_foreign = matches!(&flow.grant, Grant::Code { state, .. } if *state != given.state || flow.slug != slug);
+        let is_foreign = matches!(&flow.grant, Grant::Code { state, .. } if *state != credentials.state || flow.slug != slug);
         if is_foreign || flow.expires_at <= now_us() || flow.issuer != client.provider.issuer {
             return Err(stale());
         }
-        if !given.error.is_empty() {
+        if !credentials.error.is_empty() {
             return Err(unauthenticated(format!(
                 "the identity provider refused the request: {:.60}",
-                given.error
+                credentials.error
             )));
         }
         let _permit = self.provider_permit(flow.tenant).await?;
-        let progress = self.logins.oidc.finish(&client, &flow.grant, &given.code).await?;
+        let progress = self.logins.oidc.finish(&client, &flow.grant, &credentials.code).await?;
         Ok((progress, client.provider))
     }
 

@@ -123,13 +123,13 @@ impl IdentityHandler {
         &self,
         request: Request<pb::CreateTokenRequest>,
     ) -> Result<pb::CreateTokenResponse, Error> {
-        let own = request.get_ref().user.is_empty();
-        let action = if own { Action::ManageOwnTokens } else { Action::ManageTokens };
+        let is_for_caller = request.get_ref().user.is_empty();
+        let action = if is_for_caller { Action::ManageOwnTokens } else { Action::ManageTokens };
         let caller = self.base.caller(&request, &request.get_ref().tenant, action)?;
         let client = request.extensions().get::<Client>().copied().unwrap_or_default();
         let r = request.into_inner();
         let by = self.base.requester(&caller, &r.request_id, &r)?;
-        let user = if own {
+        let user = if is_for_caller {
             self.base.user(caller.tenant.id, &caller.principal.email)?
         } else {
             self.base.user(caller.tenant.id, &r.user)?

@@ -223,7 +223,7 @@ impl Host for CallerHost {
                 };
                 self.handler.connectors.create_connector(self.connector_request(request)).await?;
             }
-            found => return found,
+            outcome => return outcome,
         }
         self.handler.base.connector(self.caller.tenant.id, name)
     }

@@ -87,7 +87,7 @@ impl AlertHandler {
         let mut listed = HashSet::new();
         for alert in all.into_iter().rev() {
             let kind = alert.kind.as_str();
-            let own = group(&alert.kind, alert.connector);
+            let alert_group = group(&alert.kind, alert.connector);
             if kind == ALERTS_DISMISSED {
                 dismissed.insert(alert.subject.clone());
                 continue;
@@ -97,11 +97,11 @@ impl AlertHandler {
                 seen.insert((resolves.unwrap_or(kind).to_owned(), alert.subject.clone()));
             let is_condition = CONDITIONS.iter().any(|pair| pair.0 == kind || pair.1 == kind);
             let is_open =
-                is_newest && resolves.is_none() && !is_condition && !dismissed.contains(&own);
+                is_newest && resolves.is_none() && !is_condition && !dismissed.contains(&alert_group);
             let is_current = alert.at >= oldest || LASTING.contains(&kind);
-            let fits = open.len() < MAX_OPEN || !listed.contains(&own);
+            let fits = open.len() < MAX_OPEN || !listed.contains(&alert_group);
             if is_open && is_current && fits && !self.is_resolved(tenant, &alert)? {
-                listed.insert(own);
+                listed.insert(alert_group);
                 open.push(alert);
             }
         }
@@ -222,22 +222,22 @@ pub(crate) fn of_run(
     limit: usize,
 ) -> Result<(Vec<pb::Alert>, bool), Error> {
     let view = catalog.view();
-    let mut found = Vec::new();
+    let mut alerts = Vec::new();
     let mut from = (run.tenant_id, run.started_at as u64);
-    while found.len() <= limit {
+    while alerts.len() <= limit {
         let Some(((tenant, at), alert)) =
             view.next::<Alerts>(&run.tenant_id, &from).map_err(Error::from)?
         else {
             break;
         };
         if alert.run == Some(run.id) || alert.connector == Some(run.connector_id) {
-            found.push(convert::alert(&alert));
+            alerts.push(convert::alert(&alert));
         }
         from = (tenant, at + 1);
     }
-    let has_more = found.len() > limit;
-    found.truncate(limit);
-    Ok((found, has_more))
+    let has_more = alerts.len() > limit;
+    alerts.truncate(limit);
+    Ok((alerts, has_more))
 }
 
 #[cfg(test)]

@@ -133,19 +133,19 @@ impl ConnectorHandler {
             return Ok((new, None));
         };
         let mut advice = Some("their rows are kept separate".advise(&format!("; if the account is the same, set key_scope to {:?} before a run, or afterwards use `{{}}`", last.key_scope()), [Step::MergeScope.on(last.key_scope())]));
-        let own = credentials_digests(config);
+        let digests = credentials_digests(config);
         for old in &earlier {
             let key = (old.tenant_id, old.id, field.to_owned());
             let sealed = self.base.services().catalog.view().get::<Secrets>(&key)?;
             let digest = sealed.map(|s| self.base.services().secrets.open(key.0, key.1, field, &s));
             let digest = digest.transpose()?;
             // Earlier releases stored no digest, and always passed the rows on.
-            let is_unknown = digest.is_none() && !own.is_empty() && old.id == last.id;
-            let is_same = digest.as_ref().map_or(own.is_empty(), |digest| own.contains(digest));
+            let is_unknown = digest.is_none() && !digests.is_empty() && old.id == last.id;
+            let is_same = digest.as_ref().map_or(digests.is_empty(), |digest| digests.contains(digest));
             if (is_unknown || is_same) && aws_account(old) == aws_account(&new) {
                 new.config_json = with_default_scope(new.config_json, old.key_scope());
                 let warning = "it takes over the rows; if the account differs, set a new key_scope before a run";
-                advice = (digest.as_ref() != own.first()).then(|| warning.into());
+                advice = (digest.as_ref() != digests.first()).then(|| warning.into());
                 break;
             }
         }
@@ -196,7 +196,7 @@ fn credentials_digests(config: &Value) -> Vec<String> {
 /// account's 40 bits in base 32. AWS does not document this, so other IDs only equal themselves.
 fn account_in_key(id: &str) -> Option<String> {
     let digits = id.strip_prefix("AKIA").or(id.strip_prefix("ASIA")).filter(|_| id.len() == 20)?;
-    let value = |digit: u8| (b'A'..=b'Z').chain(b'2'..=b'7').position(|own| own == digit);
+    let value = |digit: u8| (b'A'..=b'Z').chain(b'2'..=b'7').position(|symbol| symbol == digit);
     let bits =
         digits.bytes().try_fold(0_u128, |bits, digit| Some((bits << 5) | value(digit)? as u128))?;
     (bits >> 39).checked_sub(1 << 40).map(|account| format!("{account:012}"))

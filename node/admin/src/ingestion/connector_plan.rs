@@ -29,11 +29,11 @@ impl ConnectorHandler {
         let record = self.base.connector(caller.tenant.id, &r.connector)?;
         let scope = scope(r.scope());
         let source = build_source(self.base.services(), &record)?;
-        let found = source
+        let discovered = source
             .discover()
             .await
             .map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
-        let mut names: Vec<String> = found.into_iter().map(|s| s.name).collect();
+        let mut names: Vec<String> = discovered.into_iter().map(|s| s.name).collect();
         if !r.stream.is_empty() {
             if !names.contains(&r.stream) {
                 let message = format!(

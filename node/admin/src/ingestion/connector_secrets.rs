@@ -137,13 +137,13 @@ fn address(kind: &str, old: &Value, config: &Value) -> Value {
         // Every change counts as a new address.
         SourceKind::Sitemap => return config.clone(),
     };
-    let given = |from: &Value, key: &str| from.get(key).filter(|value| !value.is_null()).cloned();
+    let setting = |from: &Value, key: &str| from.get(key).filter(|value| !value.is_null()).cloned();
     let mut out: Map<String, Value> =
-        keys.iter().filter_map(|key| Some(((*key).to_owned(), given(config, key)?))).collect();
-    out.insert("region".into(), given(config, "region").unwrap_or_else(|| "us-east-1".into()));
+        keys.iter().filter_map(|key| Some(((*key).to_owned(), setting(config, key)?))).collect();
+    out.insert("region".into(), setting(config, "region").unwrap_or_else(|| "us-east-1".into()));
     out.insert(
         "account_id".into(),
-        given(config, "account_id").or_else(|| given(old, "account_id")).into(),
+        setting(config, "account_id").or_else(|| setting(old, "account_id")).into(),
     );
     // Compare the bucket or host, ignoring the path.
     let url = config.get("url").and_then(Value::as_str).unwrap_or_default();
@@ -183,14 +183,14 @@ mod tests {
             .unwrap();
         assert_eq!(new["secret_access_key"], "old secret_access_key");
         assert!(new.get("session_token").is_none());
-        let given = kept(
+        let secrets = kept(
             "files",
             &old,
             json!({"url": "s3://b", "access_key_id": "L", "secret_access_key": "new"}),
         )
         .unwrap();
         assert_eq!(
-            (given["secret_access_key"].as_str(), given.get("session_token")),
+            (secrets["secret_access_key"].as_str(), secrets.get("session_token")),
             (Some("new"), None)
         );
     }

@@ -43,10 +43,10 @@ impl ConnectorHandler {
     pub(crate) fn kind(&self, name: &str) -> Result<&Arc<dyn ConnectorKind>, Error> {
         let kinds = &self.base.services().kinds;
         kinds.iter().find(|k| k.name() == name).ok_or_else(|| {
-            let known: Vec<_> = kinds.iter().map(|k| k.name()).collect();
+            let available: Vec<_> = kinds.iter().map(|k| k.name()).collect();
             Error::new(
                 ErrorCode::InvalidArgument,
-                format!("unknown connector kind {name:?}; available kinds: {}", known.join(", ")),
+                format!("unknown connector kind {name:?}; available kinds: {}", available.join(", ")),
             )
         })
     }
@@ -163,7 +163,7 @@ impl ConnectorHandler {
         }
         let tables = view.tables(tenant)?;
         drop(view);
-        for table in tables.iter().filter(|own| own.buckets > 0 && own.streams.contains(&stream)) {
+        for table in tables.iter().filter(|table| table.buckets > 0 && table.streams.contains(&stream)) {
             let Some(hash) = &table.pack else { continue };
             let pack = self.base.services().packs.pack(&self.base.services().catalog, hash)?;
             if pack.entities_for(&stream).any(|entity| entity.decisions().is_positional) {
@@ -269,11 +269,11 @@ impl ConnectorHandler {
                 .iter()
                 .map(|c| RunFilter { connector: Some(c.id), limit, ..RunFilter::default() })
                 .collect();
-            let found = self
+            let run_lists = self
                 .run_indexes
                 .find(&self.base.services().catalog, caller.tenant.id, filters)
                 .await?;
-            for (connector, runs) in connectors.iter_mut().zip(found) {
+            for (connector, runs) in connectors.iter_mut().zip(run_lists) {
                 connector.recent_runs = runs.iter().map(|run| self.run_message(run)).collect();
             }
         }

@@ -74,13 +74,13 @@ fn of_addresses(addresses: &[String]) -> Result<Option<String>, Error> {
         addresses
             .iter()
             .for_each(|a| by_shard.entry(a.shard).or_default().push(a.offset.to_string()));
-        let each: Vec<_> = by_shard
+        let conditions: Vec<_> = by_shard
             .into_iter()
             .map(|(shard, offsets)| {
                 format!("(address_shard = {shard} AND address_offset IN ({}))", offsets.join(", "))
             })
             .collect();
-        format!("({})", each.join(" OR "))
+        format!("({})", conditions.join(" OR "))
     }))
 }
 
@@ -145,10 +145,10 @@ impl DeadLetterHandler {
         }
         let replays =
             RunFilter { replay_of: Some(run.parse()?), limit: usize::MAX, ..RunFilter::default() };
-        let found =
+        let replay_runs =
             self.run_indexes.find(&self.base.services().catalog, tenant.id, vec![replays]).await?;
         let mut ids = vec![quote::literal(run)];
-        ids.extend(found.iter().flatten().map(|replay| quote::literal(&replay.id.to_string())));
+        ids.extend(replay_runs.iter().flatten().map(|replay| quote::literal(&replay.id.to_string())));
         Ok(Some(format!("ingestion_run_id IN ({})", ids.join(", "))))
     }
 
@@ -285,15 +285,15 @@ impl DeadLetterHandler {
         let sql = format!(
             "SELECT {PLAIN}, payload FROM system.dead_letters {wanted} ORDER BY rejected_at DESC LIMIT {SHOWN}"
         );
-        let mut found = self.selected_letters(&caller.tenant, &sql).await?;
-        self.mark_letters(&caller.tenant, &mut History::default(), &mut found).await?;
-        close_resolved(self.base.services(), caller.tenant.id, &mut found, &[Accepted, Superseded])
+        let mut letters = self.selected_letters(&caller.tenant, &sql).await?;
+        self.mark_letters(&caller.tenant, &mut History::default(), &mut letters).await?;
+        close_resolved(self.base.services(), caller.tenant.id, &mut letters, &[Accepted, Superseded])
             .await?;
         // A record's dead letters share its ingestion time, so prefer the open one, which is
         // newest.
-        found.sort_by_key(|letter| (!letter.open, letter.closed_as == REPLAYED));
+        letters.sort_by_key(|letter| (!letter.open, letter.closed_as == REPLAYED));
         let mut letter =
-            found.into_iter().next().ok_or_else(|| not_found(format_args!("dead letter {a}")))?;
+            letters.into_iter().next().ok_or_else(|| not_found(format_args!("dead letter {a}")))?;
         // A dead letter stays readable when its Bronze file is not.
         if let Ok(record) = Box::pin(self.explain.source_record(caller.tenant.id, a)).await {
             (letter.csv_names, letter.csv_values) =
@@ -398,7 +398,7 @@ impl DeadLetterHandler {
 
     fn reading_run(&self, tenant: lakewright_proto::TenantId, run: &str) -> Result<String, Error> {
         let id: RunId = run.parse()?;
-        let found = self.base.services().catalog.view().run(tenant, id).map_err(Error::from)?;
-        Ok(found.and_then(|r| r.replay_of).unwrap_or(id).to_string())
+        let run = self.base.services().catalog.view().run(tenant, id).map_err(Error::from)?;
+        Ok(run.and_then(|r| r.replay_of).unwrap_or(id).to_string())
     }
 }

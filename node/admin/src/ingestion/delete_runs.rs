@@ -31,7 +31,7 @@ impl ConnectorHandler {
             let catalog = &self.base.services().catalog;
             let named = ids.iter().copied().collect::<HashSet<RunId>>();
             let mut failed = None;
-            let found = catalog.each::<Runs>(&caller.tenant.id, |(_, id), run| {
+            let scan = catalog.each::<Runs>(&caller.tenant.id, |(_, id), run| {
                 let is_old = run.ended_at.is_some_and(|end| end < before) && !named.contains(&id);
                 match is_old.then(|| run_deletion_blocker(&catalog.view(), &run)) {
                     Some(Ok(None)) => ids.push(id),
@@ -39,13 +39,13 @@ impl ConnectorHandler {
                     _ => {}
                 }
             });
-            found.and(failed.map_or(Ok(()), Err)).map_err(Error::from)?;
+            scan.and(failed.map_or(Ok(()), Err)).map_err(Error::from)?;
         }
         if ids.is_empty() {
             return Err(Error::new(ErrorCode::NotFound, "no matching runs to delete"));
         }
-        let what = if let [one] = ids.as_slice() {
-            format!("run {one}")
+        let what = if let [id] = ids.as_slice() {
+            format!("run {id}")
         } else {
             format!("{} runs", ids.len())
         };

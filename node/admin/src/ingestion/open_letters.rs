@@ -80,7 +80,7 @@ impl History {
         for letter in letters {
             let RecordAddress { shard, offset } = letter.address.parse()?;
             let history = match self.by_shard.entry(shard) {
-                Entry::Occupied(known) => known.into_mut(),
+                Entry::Occupied(cached) => cached.into_mut(),
                 Entry::Vacant(new) => new.insert(ShardHistory::read(catalog, tenant, shard)?),
             };
             letter.open = true;
@@ -156,11 +156,11 @@ async fn close_corrected(
     let mut closed = 0;
     for (shard, letters) in by_shard {
         let offsets = letters.iter().map(|(offset, _)| *offset).collect();
-        let found = corrected(services, shard, &offsets).await.map_err(|e| {
+        let corrected_offsets = corrected(services, shard, &offsets).await.map_err(|e| {
             let message = format!("cannot compare dead letters with later files: {e}");
             Error::new(ErrorCode::Unavailable, message)
         })?;
-        for (_, letter) in letters.into_iter().filter(|(offset, _)| found.contains(offset)) {
+        for (_, letter) in letters.into_iter().filter(|(offset, _)| corrected_offsets.contains(offset)) {
             close(letter, RESOLVED);
             closed += 1;
         }

@@ -61,8 +61,8 @@ impl TenantJob for RatesJob {
     }
 
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
-        let found = self.base.services().catalog.view().get::<Tenants>(&tenant)?;
-        let is_active = found.is_some_and(|found| found.status == Status::Active);
+        let record = self.base.services().catalog.view().get::<Tenants>(&tenant)?;
+        let is_active = record.is_some_and(|record| record.status == Status::Active);
         Ok(is_active && !self.rates.following_rates(tenant)?.is_empty())
     }
 

@@ -58,12 +58,12 @@ impl ConnectorHandler {
         record: &Connector,
         named: &[String],
     ) -> Result<Vec<String>, Error> {
-        let found = build_source(self.base.services(), record)?.discover().await;
+        let discovered = build_source(self.base.services(), record)?.discover().await;
         let catalog = &self.base.services().catalog;
-        if found.is_err() {
+        if discovered.is_err() {
             catalog.propose("node", Command::NoteUnreadable(record.tenant_id, record.id)).await?;
         }
-        let found = found.map_err(|e| {
+        let discovered = discovered.map_err(|e| {
             runs::source::advise_credentials(
                 self.base.services(),
                 record,
@@ -71,7 +71,7 @@ impl ConnectorHandler {
             )
         })?;
         if named.is_empty() {
-            return runs::stream_names(self.base.services(), record.tenant_id, &found);
+            return runs::stream_names(self.base.services(), record.tenant_id, &discovered);
         }
         let names = StreamNames::of(record);
         let view = catalog.view();
@@ -211,8 +211,8 @@ impl ConnectorHandler {
         let mut message = self.run_message(&run);
         if run.has_held {
             let id = run.id;
-            let held = super::held::describe(&self.base, &run, move |of: &Delivery| of.run == id);
-            message.held = held.await?.unwrap_or_default();
+            let hold_notice = super::held::describe(&self.base, &run, move |of: &Delivery| of.run == id);
+            message.held = hold_notice.await?.unwrap_or_default();
         }
         Ok(message)
     }

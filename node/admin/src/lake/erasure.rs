@@ -47,16 +47,16 @@ impl LakeHandler {
             files: t.files,
             mentions: t.mentions,
         });
-        let matches = plan.matches.into_iter().map(|own| pb::SubjectErasureMatch {
-            table: own.table,
-            column: own.column,
-            rows: own.rows,
+        let matches = plan.matches.into_iter().map(|matched| pb::SubjectErasureMatch {
+            table: matched.table,
+            column: matched.column,
+            rows: matched.rows,
         });
-        let records = plan.records.into_iter().map(|(kind, own)| pb::SubjectErasureRecords {
+        let records = plan.records.into_iter().map(|(kind, counts)| pb::SubjectErasureRecords {
             kind: kind.to_owned(),
-            cleared: own.cleared,
-            kept: own.kept,
-            definitions: own.definitions.into_iter().collect(),
+            cleared: counts.cleared,
+            kept: counts.kept,
+            definitions: counts.definitions.into_iter().collect(),
         });
         Ok(pb::SubjectErasurePlan {
             tables: tables.collect(),

@@ -116,7 +116,7 @@ fn rows_of(definitions: &Definitions, part: &Part<'_>) -> String {
 
 /// Returns the expressions of a file.
 fn parts(file: &mut Value) -> Vec<Part<'_>> {
-    let mut found = Vec::new();
+    let mut parts = Vec::new();
     for (section, entries) in file.as_mapping_mut().into_iter().flatten() {
         let noun = match section.as_str() {
             Some("models") => "model",
@@ -134,12 +134,12 @@ fn parts(file: &mut Value) -> Vec<Part<'_>> {
                     let Value::String(text) = value else { continue };
                     let subject = subject.clone();
                     let model = model.clone();
-                    found.push(Part { subject, table: table.clone(), model, is_condition, text });
+                    parts.push(Part { subject, table: table.clone(), model, is_condition, text });
                 }
             }
         }
     }
-    found
+    parts
 }
 
 /// Returns the expressions under one key of a model or metric.

@@ -86,19 +86,19 @@ pub(super) fn is_division(expr: &Expr) -> bool {
 /// Returns the operands of an expression whose types [`rewrite`] needs.
 pub(super) fn of_interest(expr: &mut Expr, rules: Rules) -> Vec<&mut Expr> {
     let is_old = rules.is_before_0_4;
-    let mut found: Vec<&mut Expr> = match expr {
+    let mut operands: Vec<&mut Expr> = match expr {
         Expr::BinaryOp { left, op, right } => {
             let divides = is_old && *op == Operator::Divide;
             let subtracts = *op == Operator::Minus && !is_constant(right) && !rules.is_model;
             let mut both = vec![left.as_mut(), right.as_mut()];
-            both.retain(|own| {
-                divides || subtracts && is_shifted(own) || computes(op) && may_be_real(own, rules)
+            both.retain(|operand| {
+                divides || subtracts && is_shifted(operand) || computes(op) && may_be_real(operand, rules)
             });
             both
         }
         Expr::Between { expr: value, low, high, .. } => {
             let mut all = vec![value.as_mut(), low.as_mut(), high.as_mut()];
-            all.retain(|own| may_be_real(own, rules));
+            all.retain(|operand| may_be_real(operand, rules));
             all
         }
         Expr::Cast { expr: value, data_type, .. } => {
@@ -116,8 +116,8 @@ pub(super) fn of_interest(expr: &mut Expr, rules: Rules) -> Vec<&mut Expr> {
         },
         _ => Vec::new(),
     };
-    found.retain(|own| !is_constant(own) || is_old && has_fraction(own));
-    found
+    operands.retain(|operand| !is_constant(operand) || is_old && has_fraction(operand));
+    operands
 }
 
 fn depends_on_types(function: &str) -> bool {
@@ -329,7 +329,7 @@ impl Rewrite<'_> {
     }
 
     fn require_flat(&self, list: &Expr) -> Outcome {
-        match self.types.is(list, |of| element(of).is_some_and(|own| matches!(own, Held::List(_))))
+        match self.types.is(list, |of| element(of).is_some_and(|element_type| matches!(element_type, Held::List(_))))
         {
             true if !self.rules.is_model => ControlFlow::Break(NESTED_ADVICE),
             _ => ControlFlow::Continue(()),
@@ -387,13 +387,13 @@ impl Rewrite<'_> {
 
     /// `x::double::int` was the documented way to round ties to even.
     fn asks_for_even_ties(&self, value: &Expr) -> bool {
-        let found = visit_expressions(value, |part| match part {
+        let search = visit_expressions(value, |part| match part {
             Expr::Cast { expr, data_type, .. } if is_double(data_type) && self.is_float(expr) => {
                 ControlFlow::Break(())
             }
             _ => ControlFlow::Continue(()),
         });
-        found.is_break()
+        search.is_break()
     }
 
     fn require_same_text(&self, value: &Expr) -> Outcome {
@@ -432,7 +432,7 @@ impl Rewrite<'_> {
             ("concat" | "concat_ws", values) => {
                 for value in values {
                     self.require_same_text(value)?;
-                    let is_boolean = matches!(&**value, Expr::Value(own) if matches!(own.value, Value::Boolean(_)));
+                    let is_boolean = matches!(&**value, Expr::Value(literal) if matches!(literal.value, Value::Boolean(_)));
                     if is_boolean || self.types.is(value, |of| of.declared == Held::Boolean) {
                         wrap(value, "CAST($1 AS TEXT)");
                     }

@@ -43,8 +43,8 @@ pub(super) async fn rewrite(
         rows: None,
     };
     let mut after = before.clone();
-    for (table, own) in &mut after.row_security {
-        for (name, policy) in &mut own.policies {
+    for (table, security) in &mut after.row_security {
+        for (name, policy) in &mut security.policies {
             let has_returned = |rules: &AccessRules| {
                 let saved =
                     rules.row_security.get(table).and_then(|saved| saved.policies.get(name));
@@ -63,7 +63,7 @@ pub(super) async fn rewrite(
                     policy.condition = condition;
                     // Binding a broken policy again would make it admit rows.
                     let title = policy_title(table, name);
-                    if policy.bound().is_some() && broken.iter().all(|own| own.title != title) {
+                    if policy.bound().is_some() && broken.iter().all(|broken_policy| broken_policy.title != title) {
                         policy.binding = None;
                     }
                 }

@@ -79,8 +79,8 @@ pub(super) fn set_string(expr: &mut Expr, text: String) {
 /// Returns whether a `*` covers a join with `USING`.
 fn reorders(select: &Select) -> bool {
     let mut joins = select.from.iter().flat_map(|from| &from.joins);
-    select.projection.iter().any(|own| matches!(own, SelectItem::Wildcard(_)))
-        && joins.any(|own| matches!(constraint(&own.join_operator), Some(JoinConstraint::Using(_))))
+    select.projection.iter().any(|selected| matches!(selected, SelectItem::Wildcard(_)))
+        && joins.any(|join| matches!(constraint(&join.join_operator), Some(JoinConstraint::Using(_))))
 }
 
 fn is_position(key: &Expr) -> bool {
@@ -101,7 +101,7 @@ impl VisitorMut for Rewrite {
     fn post_visit_query(&mut self, query: &mut Query) -> ControlFlow<Self::Break> {
         let mut named = query.with.iter().flat_map(|with| &with.cte_tables);
         self.has_positions |= matches!(*query.body, SetExpr::SetOperation { .. })
-            || named.any(|own| !own.alias.columns.is_empty());
+            || named.any(|cte| !cte.alias.columns.is_empty());
         if let Some(OrderByKind::Expressions(keys)) = query.order_by.as_ref().map(|by| &by.kind) {
             self.has_positions |= query.body.as_select().is_some_and(reorders)
                 && keys.iter().any(|key| is_position(&key.expr));

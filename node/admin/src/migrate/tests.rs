@@ -35,8 +35,8 @@ fn check_refused(rewrite: Rewrite<'_>, cases: &[(&str, &str)]) {
     }
 }
 
-fn types(known: &[(&str, DataType)]) -> Types {
-    let typed = known.iter().map(|(text, declared)| {
+fn types(declarations: &[(&str, DataType)]) -> Types {
+    let typed = declarations.iter().map(|(text, declared)| {
         let mut query = parse(&format!("SELECT 1 WHERE {text}")).unwrap();
         let expr = super::text::first_select(&mut query.body).unwrap().selection.take().unwrap();
         (expr, Type { declared: declared.clone(), is_real: *text == "rate" })

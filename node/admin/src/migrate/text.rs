@@ -278,7 +278,7 @@ fn keep_names(view: &SavedView, old: &Query, new: &mut Query) {
     let Some((old, new)) = first_select(&mut old.body).zip(first_select(&mut new.body)) else {
         return;
     };
-    let names: Vec<&String> = view.names().map(|(own, _)| own).collect();
+    let names: Vec<&String> = view.names().map(|(name, _)| name).collect();
     let is_star = |item: &SelectItem| {
         matches!(item, SelectItem::Wildcard(_) | SelectItem::QualifiedWildcard(..))
     };

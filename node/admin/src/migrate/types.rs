@@ -31,8 +31,8 @@ pub(super) struct Types(pub Vec<(Expr, Type)>);
 impl Types {
     /// Returns whether an expression has a type that passes a test wherever it occurs.
     pub fn is(&self, expr: &Expr, test: impl Fn(&Type) -> bool) -> bool {
-        let mut found = self.0.iter().filter(|(known, _)| known == expr).peekable();
-        found.peek().is_some() && found.all(|(_, own)| test(own))
+        let mut matching = self.0.iter().filter(|(typed_expr, _)| typed_expr == expr).peekable();
+        matching.peek().is_some() && matching.all(|(_, expr_type)| test(expr_type))
     }
 
     /// Adds the types that the plan of a labelled query shows. With `in_integers`, it reads only the
@@ -52,9 +52,9 @@ impl Types {
                     if let (Some(written), Ok(declared)) =
                         (labels.0.get(at), value.get_type(&schema))
                     {
-                        let has_real = value.exists(|own| {
-                            Ok(declared::of_value(own, &inputs) == Some(SqlType::Real)
-                                && own.get_type(&schema).is_ok_and(|of| of == DataType::Float64))
+                        let has_real = value.exists(|node| {
+                            Ok(declared::of_value(node, &inputs) == Some(SqlType::Real)
+                                && node.get_type(&schema).is_ok_and(|of| of == DataType::Float64))
                         })?;
                         let is_real = has_real && declared == DataType::Float64;
                         self.0.push((written.clone(), Type { declared, is_real }));
@@ -126,7 +126,7 @@ impl Labels {
     }
 
     fn add(&mut self, written: Expr, place: &mut Expr) {
-        let at = self.0.iter().position(|known| *known == written).unwrap_or(self.0.len());
+        let at = self.0.iter().position(|seen| *seen == written).unwrap_or(self.0.len());
         if at == self.0.len() {
             self.0.push(written);
         }

@@ -34,10 +34,10 @@ const KINDS: &str = "\
 
 /// Fails for a kind that no alert has, unless it is among those that are `stored`.
 pub(crate) fn require_known(kinds: &[String], stored: &[String]) -> Result<(), Error> {
-    let known: Vec<&str> = KINDS.split(' ').collect();
-    match kinds.iter().find(|kind| !known.contains(&kind.as_str()) && !stored.contains(kind)) {
+    let available: Vec<&str> = KINDS.split(' ').collect();
+    match kinds.iter().find(|kind| !available.contains(&kind.as_str()) && !stored.contains(kind)) {
         Some(kind) => {
-            Err(invalid(format!("unknown alert kind {kind:?}{}", suggestion(kind, &known))))
+            Err(invalid(format!("unknown alert kind {kind:?}{}", suggestion(kind, &available))))
         }
         None => Ok(()),
     }

@@ -82,8 +82,8 @@ impl BookmarkHandler {
         request: Request<pb::BookmarkRequest>,
     ) -> Result<pb::Bookmark, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        let (key, found) = self.question(caller.tenant.id, &request.get_ref().id)?;
-        Ok(describe(&key, found, &self.base.user(key.0, &key.1.to_string())?.email))
+        let (key, bookmark) = self.question(caller.tenant.id, &request.get_ref().id)?;
+        Ok(describe(&key, bookmark, &self.base.user(key.0, &key.1.to_string())?.email))
     }
 
     pub(crate) async fn list_bookmarks(
@@ -94,7 +94,7 @@ impl BookmarkHandler {
         let mut all = self.own_bookmarks(&caller)?;
         all.sort_by_cached_key(|(_, bookmark)| bookmark.name.to_lowercase());
         let all =
-            all.into_iter().map(|(key, found)| describe(&key, found, &caller.principal.email));
+            all.into_iter().map(|(key, bookmark)| describe(&key, bookmark, &caller.principal.email));
         let r = request.get_ref();
         let key = |b: &pb::Bookmark| pages::key(&[&b.name.to_lowercase(), &b.id]);
         let (bookmarks, next_page_token) = page(all.collect(), r.page_size, &r.page_token, key)?;
@@ -106,7 +106,7 @@ impl BookmarkHandler {
         request: Request<pb::BookmarkRequest>,
     ) -> Result<pb::Bookmark, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        let (key, found) = self.question(caller.tenant.id, &request.get_ref().id)?;
+        let (key, bookmark) = self.question(caller.tenant.id, &request.get_ref().id)?;
         if key.1 != caller.principal.user_id {
             return Err(Error::new(
                 ErrorCode::PermissionDenied,
@@ -114,21 +114,21 @@ impl BookmarkHandler {
             ));
         }
         self.base.propose(&caller.principal, "", Command::SetBookmark(key.clone(), None)).await?;
-        Ok(describe(&key, found, &caller.principal.email))
+        Ok(describe(&key, bookmark, &caller.principal.email))
     }
 
     /// Returns the caller's saved items, except for reports, which have their own calls.
     fn own_bookmarks(&self, caller: &Caller) -> Result<Vec<(BookmarkKey, Bookmark)>, Error> {
         let owner = (caller.tenant.id, caller.principal.user_id);
         let mut all = self.base.services().catalog.view().scan::<Bookmarks>(&owner)?;
-        all.retain(|(_, own)| !Saved::is_address(&own.address));
+        all.retain(|(_, bookmark)| !Saved::is_address(&bookmark.address));
         Ok(all)
     }
 
     fn question(&self, tenant: TenantId, id: &str) -> Result<(BookmarkKey, Bookmark), Error> {
-        let found = Some(self.base.bookmark(tenant, id)?);
-        let found = found.filter(|(_, own)| !Saved::is_address(&own.address));
-        found.ok_or_else(|| not_found("the saved item"))
+        let bookmark = Some(self.base.bookmark(tenant, id)?);
+        let bookmark = bookmark.filter(|(_, bookmark)| !Saved::is_address(&bookmark.address));
+        bookmark.ok_or_else(|| not_found("the saved item"))
     }
 }
 

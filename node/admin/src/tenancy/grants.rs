@@ -126,9 +126,9 @@ impl GrantHandler {
             return Err(Error::new(ErrorCode::Conflict, text));
         }
         let all = Vec::from_iter(session.access_rules()?.into_iter().enumerate());
-        let (found, next) = page(all, r.page_size, token, |(at, _)| format!("{at:010}"))?;
+        let (listed, next) = page(all, r.page_size, token, |(at, _)| format!("{at:010}"))?;
         Ok(pb::ListAccessRulesResponse {
-            statements: found.into_iter().map(|(_, statement)| statement).collect(),
+            statements: listed.into_iter().map(|(_, statement)| statement).collect(),
             next_page_token: if next.is_empty() { next } else { format!("{etag}.{next}") },
             etag,
         })
@@ -174,16 +174,16 @@ impl GrantHandler {
             Some(rights) => session.special_grants(rights)?,
             None => vec![format!("{role}: all rows, raw data and files, without masks")],
         };
-        for found in session.table_access(request.get_ref().all).await? {
+        for table_access in session.table_access(request.get_ref().all).await? {
             let basis =
-                if found.grants.is_empty() { role.clone() } else { found.grants.join("; ") };
+                if table_access.grants.is_empty() { role.clone() } else { table_access.grants.join("; ") };
             access.tables.push(pb::TableAccess {
-                table: found.table,
-                own_privileges: found.own,
-                readable: found.refusal.is_none(),
-                reason: found.refusal.unwrap_or(basis),
-                masked: found.masked.into_iter().collect(),
-                policies: Vec::from_iter(found.policies),
+                table: table_access.table,
+                own_privileges: table_access.own,
+                readable: table_access.refusal.is_none(),
+                reason: table_access.refusal.unwrap_or(basis),
+                masked: table_access.masked.into_iter().collect(),
+                policies: Vec::from_iter(table_access.policies),
             });
         }
         Ok(access)

@@ -28,7 +28,7 @@ impl ActivityHandler {
     ) -> Result<pb::ListQueriesResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
         let list = activity::Request::List(own_queries(&caller)?);
-        let found = self.base.engine().activity().ask(caller.tenant.id, list).await?;
+        let activity = self.base.engine().activity().ask(caller.tenant.id, list).await?;
         let message = |q: QueryInfo| pb::RunningQuery {
             id: q.id.to_string(),
             node: q.node,
@@ -41,12 +41,12 @@ impl ActivityHandler {
             state: q.state.name().to_owned(),
         };
         let r = request.get_ref();
-        let (queries, next_page_token) = page(found.queries, r.page_size, &r.page_token, |q| {
+        let (queries, next_page_token) = page(activity.queries, r.page_size, &r.page_token, |q| {
             format!("{:020} {}", q.started_at, q.id)
         })?;
         Ok(pb::ListQueriesResponse {
             queries: queries.into_iter().map(message).collect(),
-            unreachable_nodes: found.unreachable,
+            unreachable_nodes: activity.unreachable,
             next_page_token,
         })
     }

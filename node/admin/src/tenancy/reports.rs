@@ -34,8 +34,8 @@ pub(crate) struct Found {
 }
 
 impl Found {
-    fn of_pack(own: PackReport) -> Self {
-        Self { report: Arc::clone(&own.report), source: Source::Pack(own) }
+    fn of_pack(pack_report: PackReport) -> Self {
+        Self { report: Arc::clone(&pack_report.report), source: Source::Pack(pack_report) }
     }
 
     fn of_user((key, bookmark): (BookmarkKey, Bookmark)) -> Option<Self> {
@@ -45,7 +45,7 @@ impl Found {
 
     pub(crate) fn id(&self) -> String {
         match &self.source {
-            Source::Pack(own) => own.name.clone(),
+            Source::Pack(pack_report) => pack_report.name.clone(),
             Source::User(key, _) => id_of(key),
         }
     }
@@ -64,7 +64,7 @@ impl Found {
         let message = match &self.source {
             Source::User(key, _) if self.is_owned_by(caller) => return Ok(key.clone()),
             Source::User(..) => "only its owner can change a report; save a copy".to_owned(),
-            Source::Pack(own) => format!("the pack {} defines this report; save a copy", own.pack),
+            Source::Pack(pack_report) => format!("the pack {} defines this report; save a copy", pack_report.pack),
         };
         Err(Error::new(ErrorCode::PermissionDenied, message))
     }
@@ -105,7 +105,7 @@ impl Reader {
         }
     }
 
-    fn gap(&self, found: &Found, at: usize, block: &Block) -> Option<pb::ReportGap> {
+    fn gap(&self, stored: &Found, at: usize, block: &Block) -> Option<pb::ReportGap> {
         let gap = pb::ReportGap { block: at as u32, ..Default::default() };
         if !self.may_read(block) {
             let message = "you do not have access to its data; ask an administrator".to_owned();
@@ -116,18 +116,18 @@ impl Reader {
             Ok(definitions) => definitions,
             Err(e) => return Some(pb::ReportGap { message: e.message, ..gap }),
         };
-        let lender = match &found.source {
-            Source::Pack(own) if own.is_lent => Some(own.pack.as_str()),
+        let lender = match &stored.source {
+            Source::Pack(pack_report) if pack_report.is_lent => Some(pack_report.pack.as_str()),
             _ => None,
         };
-        let pinned = Vec::from_iter(self.packs.iter().map(|own| own.pack.name()));
-        let found = block.gap(&definitions, &pinned, lender)?;
-        Some(pb::ReportGap { message: found.message, packs: found.packs, ..gap })
+        let pinned = Vec::from_iter(self.packs.iter().map(|loaded| loaded.pack.name()));
+        let block_gap = block.gap(&definitions, &pinned, lender)?;
+        Some(pb::ReportGap { message: block_gap.message, packs: block_gap.packs, ..gap })
     }
 }
 
 fn of_packs(packs: &[Arc<LoadedPack>], definitions: &Definitions) -> Vec<PackReport> {
-    let pinned = Vec::from_iter(packs.iter().map(|own| (own.pack.name(), own.files.as_slice())));
+    let pinned = Vec::from_iter(packs.iter().map(|loaded| (loaded.pack.name(), loaded.files.as_slice())));
     report::of_packs(&pinned, definitions, BUILTIN)
 }
 
@@ -163,7 +163,7 @@ pub(crate) fn bookmark_of(report: Report) -> Result<Bookmark, Error> {
 /// Fails if a block names what does not exist, or what its author may not read.
 async fn check_block(session: &QuerySession, block: &Block) -> Result<(), Error> {
     let packs = session.packs()?;
-    if block.packs.iter().any(|name| packs.iter().all(|own| own.pack.name() != name)) {
+    if block.packs.iter().any(|name| packs.iter().all(|loaded| loaded.pack.name() != name)) {
         return Ok(());
     }
     let definitions = session.definitions_for(block.metrics.first().map_or("", String::as_str))?;
@@ -178,7 +178,7 @@ async fn check_block(session: &QuerySession, block: &Block) -> Result<(), Error>
         }
     };
     let names = Vec::from_iter(schema.fields().iter().map(|field| field.name().as_str()));
-    let shown = block.columns.iter().flat_map(|own| own.key.iter().chain([&own.name]));
+    let shown = block.columns.iter().flat_map(|column| column.key.iter().chain([&column.name]));
     let time = Some(&block.time).filter(|name| !name.is_empty());
     let keys = block.by.iter().filter(|_| query.bound.is_none());
     let mut used = shown.chain(time).chain(&block.dimensions).chain(keys);
@@ -201,11 +201,11 @@ impl ReportHandler {
         off_thread(move || {
             let reader = Reader::new(handler.base.session_of(&caller, None)?)?;
             let mut all = handler.listed_reports(&caller, &reader, !r.menu)?;
-            all.retain(|found| !r.menu || found.report.position.is_some());
+            all.retain(|stored| !r.menu || stored.report.position.is_some());
             all.sort_by_cached_key(Found::sort_key);
             let (all, next_page_token) = page(all, r.page_size, &r.page_token, Found::sort_key)?;
             let reader = (!r.menu).then_some(&reader);
-            let reports = all.iter().map(|found| handler.report_message(&caller, found, reader));
+            let reports = all.iter().map(|stored| handler.report_message(&caller, stored, reader));
             let reports = reports.collect::<Result<_, _>>()?;
             Ok(pb::ListReportsResponse { reports, next_page_token })
         })
@@ -257,9 +257,9 @@ impl ReportHandler {
     ) -> Result<Vec<pb::Report>, Error> {
         let reader = Reader::new(self.base.session_of(caller, None)?)?;
         let mut all = self.listed_reports(caller, &reader, false)?;
-        all.retain(|found| found.report.blocks.iter().any(|block| block.headline.contains(&page)));
+        all.retain(|stored| stored.report.blocks.iter().any(|block| block.headline.contains(&page)));
         all.sort_by_cached_key(Found::sort_key);
-        all.iter().map(|found| self.report_message(caller, found, Some(&reader))).collect()
+        all.iter().map(|stored| self.report_message(caller, stored, Some(&reader))).collect()
     }
 
     pub(crate) async fn save_report(
@@ -272,8 +272,8 @@ impl ReportHandler {
         report.title = report.title.trim().to_owned();
         let old = match r.id.as_str() {
             "" if r.replace => {
-                let mut own = self.user_reports(&caller, false)?.into_iter();
-                own.find(|own| own.report.title == report.title)
+                let mut saved_reports = self.user_reports(&caller, false)?.into_iter();
+                saved_reports.find(|saved| saved.report.title == report.title)
             }
             "" => None,
             id => Some(self.report(&caller, id)?),
@@ -309,13 +309,13 @@ impl ReportHandler {
         request: Request<pb::ReportRequest>,
     ) -> Result<pb::Report, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        let found = self.report(&caller, &request.get_ref().id)?;
-        let key = found.owned(&caller)?;
-        for (watched, _) in self.watched_figures(&caller, &found.id())? {
+        let stored = self.report(&caller, &request.get_ref().id)?;
+        let key = stored.owned(&caller)?;
+        for (watched, _) in self.watched_figures(&caller, &stored.id())? {
             self.base.propose(&caller.principal, "", Command::SetBookmark(watched, None)).await?;
         }
         self.base.propose(&caller.principal, "", Command::SetBookmark(key, None)).await?;
-        self.whole_report(&caller, &found)
+        self.whole_report(&caller, &stored)
     }
 
     pub(crate) fn report(&self, caller: &Caller, id: &str) -> Result<Found, Error> {
@@ -330,11 +330,11 @@ impl ReportHandler {
         }
         let reader = Reader::new(self.base.session_of(caller, None)?)?;
         let mut all = of_packs(&reader.packs, &reader.definitions).into_iter();
-        if let Some(own) = all.find(|own| own.name == id) {
-            return Ok(Some(Found::of_pack(own)));
+        if let Some(pack_report) = all.find(|pack_report| pack_report.name == id) {
+            return Ok(Some(Found::of_pack(pack_report)));
         }
         let mut titled = self.listed_reports(caller, &reader, true)?;
-        titled.retain(|found| found.report.title == id);
+        titled.retain(|stored| stored.report.title == id);
         if titled.len() > 1 {
             let ids = Vec::from_iter(titled.iter().map(Found::id)).join(" or ");
             return Err(invalid(format!("several reports have the title {id:?}; use {ids}")));
@@ -347,14 +347,14 @@ impl ReportHandler {
         let user = caller.principal.user_id;
         let mut stored = catalog.view().scan::<Bookmarks>(&(caller.tenant.id, user))?;
         if with_shared {
-            catalog.each::<Bookmarks>(&caller.tenant.id, |key, own| {
-                if key.1 != user && Saved::may_be_shared(&own.address) {
-                    stored.push((key, own));
+            catalog.each::<Bookmarks>(&caller.tenant.id, |key, bookmark| {
+                if key.1 != user && Saved::may_be_shared(&bookmark.address) {
+                    stored.push((key, bookmark));
                 }
             })?;
         }
         let all = stored.into_iter().filter_map(Found::of_user);
-        Ok(all.filter(|found| found.report.is_shared || found.is_owned_by(caller)).collect())
+        Ok(all.filter(|stored| stored.report.is_shared || stored.is_owned_by(caller)).collect())
     }
 
     fn listed_reports(
@@ -365,31 +365,31 @@ impl ReportHandler {
     ) -> Result<Vec<Found>, Error> {
         let mut all = self.user_reports(caller, with_shared)?;
         all.extend(of_packs(&reader.packs, &reader.definitions).into_iter().map(Found::of_pack));
-        all.retain(|found| {
-            found.is_owned_by(caller) || found.report.blocks.iter().any(|own| reader.may_read(own))
+        all.retain(|stored| {
+            stored.is_owned_by(caller) || stored.report.blocks.iter().any(|block| reader.may_read(block))
         });
         Ok(all)
     }
 
-    pub(crate) fn whole_report(&self, caller: &Caller, found: &Found) -> Result<pb::Report, Error> {
-        self.report_message(caller, found, Some(&Reader::new(self.base.session_of(caller, None)?)?))
+    pub(crate) fn whole_report(&self, caller: &Caller, stored: &Found) -> Result<pb::Report, Error> {
+        self.report_message(caller, stored, Some(&Reader::new(self.base.session_of(caller, None)?)?))
     }
 
     /// Without a reader, the message has no definition and no gaps.
     fn report_message(
         &self,
         caller: &Caller,
-        found: &Found,
+        stored: &Found,
         reader: Option<&Reader>,
     ) -> Result<pb::Report, Error> {
         let mut message = pb::Report {
-            id: found.id(),
-            title: found.report.title.clone(),
-            editable: found.is_owned_by(caller),
+            id: stored.id(),
+            title: stored.report.title.clone(),
+            editable: stored.is_owned_by(caller),
             ..Default::default()
         };
-        match &found.source {
-            Source::Pack(own) => message.pack.clone_from(&own.pack),
+        match &stored.source {
+            Source::Pack(pack_report) => message.pack.clone_from(&pack_report.pack),
             Source::User(key, bookmark) => {
                 message.owner = self.base.user(key.0, &key.1.to_string())?.email;
                 message.etag = bookmark.etag();
@@ -398,11 +398,11 @@ impl ReportHandler {
         if let Some(reader) = reader {
             message.zone.clone_from(&reader.definitions.calendar.zone);
             message.fiscal_year_starts = reader.definitions.calendar.fiscal_year_starts;
-            let blocks = found.report.blocks.iter().enumerate();
-            message.gaps = blocks.filter_map(|(at, block)| reader.gap(found, at, block)).collect();
-            message.definition = match &found.source {
-                Source::Pack(own) => own.text.clone(),
-                Source::User(..) => found.report.to_yaml()?,
+            let blocks = stored.report.blocks.iter().enumerate();
+            message.gaps = blocks.filter_map(|(at, block)| reader.gap(stored, at, block)).collect();
+            message.definition = match &stored.source {
+                Source::Pack(pack_report) => pack_report.text.clone(),
+                Source::User(..) => stored.report.to_yaml()?,
             };
         }
         Ok(message)

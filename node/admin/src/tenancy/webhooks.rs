@@ -159,23 +159,23 @@ impl WebhookHandler {
         let tenant = old.tenant_id;
         let name = old.name.as_str();
         let stored = self.base.services().secrets.open_webhook(tenant, name, &old.secret).ok();
-        let given = match format {
+        let sent_secret = match format {
             WebhookFormat::Alerts => r.signing_secret.as_deref(),
             WebhookFormat::OpenLineage => r.api_key.as_deref(),
             WebhookFormat::Slack | WebhookFormat::Teams => r.url.as_deref(),
         };
         let secret = if format != old.format {
-            if url.is_none() || given.is_none() && format.is_alerts() {
+            if url.is_none() || sent_secret.is_none() && format.is_alerts() {
                 let message =
                     "a new format requires the URL, and the format alerts also a signing secret";
                 return Err(invalid(message));
             }
-            given.unwrap_or_default()
-        } else if let Some(given) = given {
-            if stored.as_deref() == Some(given) {
+            sent_secret.unwrap_or_default()
+        } else if let Some(sent_secret) = sent_secret {
+            if stored.as_deref() == Some(sent_secret) {
                 return Ok(None);
             }
-            given
+            sent_secret
         } else {
             // Nobody can read a stored API key, so nobody may send it to another server.
             let is_moved = url.is_some_and(|url| without_path(url) != without_path(&old.url));
@@ -190,14 +190,14 @@ impl WebhookHandler {
     }
 
     fn webhook(&self, tenant: lakewright_proto::TenantId, name: &str) -> Result<Webhook, Error> {
-        let found = self
+        let webhook = self
             .base
             .services()
             .catalog
             .view()
             .get::<Webhooks>(&(tenant, name.to_owned()))
             .map_err(Error::from)?;
-        found.ok_or_else(|| not_found(format_args!("webhook {name:?}")))
+        webhook.ok_or_else(|| not_found(format_args!("webhook {name:?}")))
     }
 
     pub(crate) async fn list_webhooks(
@@ -255,8 +255,8 @@ impl WebhookHandler {
         let caller =
             self.base.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
         let webhook = self.webhook(caller.tenant.id, &request.into_inner().name)?;
-        let own = Integration::Webhook(webhook.tenant_id, webhook.name.clone());
-        if self.base.services().catalog.view().site()?.pauses(&own) {
+        let integration = Integration::Webhook(webhook.tenant_id, webhook.name.clone());
+        if self.base.services().catalog.view().site()?.pauses(&integration) {
             return Err(Rejection::PausedInCopy.error(&[&"webhook", &webhook.name]));
         }
         if webhook.retry_at == NEVER {

@@ -36,8 +36,8 @@ pub(crate) async fn explain_with_suggestions(
         return error;
     }
     // If listing fails, the tenant itself is probably missing.
-    let (wanted, known) = match names(admin, what, tenant).await {
-        Ok(known) => (wanted, known),
+    let (wanted, available) = match names(admin, what, tenant).await {
+        Ok(available) => (wanted, available),
         Err(_) => (tenant, names(admin, What::Tenant, "").await.unwrap_or_default()),
     };
     // The table may exist but lack the requested row or column.
@@ -45,8 +45,8 @@ pub(crate) async fn explain_with_suggestions(
         let wanted = wanted.trim_end_matches("__days");
         name == wanted || name.split_once('.').is_some_and(|(_, name)| name == wanted)
     };
-    if !matches!(what, What::Table) || !known.iter().any(is_wanted) {
-        error.message += &suggestion(wanted, &known);
+    if !matches!(what, What::Table) || !available.iter().any(is_wanted) {
+        error.message += &suggestion(wanted, &available);
     }
     error
 }

@@ -83,9 +83,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
 
 async fn list(ctx: &Context) -> Result<(), Error> {
     let request = ListAccessRulesRequest { tenant: ctx.tenant(), ..Default::default() };
-    let found =
+    let response =
         lakewright_api::whole_list!(ctx.admin().await?, list_access_rules, statements, request);
-    let all = found.map_err(|s| explain(&s))?.into_inner().statements;
+    let all = response.map_err(|s| explain(&s))?.into_inner().statements;
     match ctx.out.format() {
         Format::Json => ctx.out.json(&json!({ "statements": all })),
         _ => all.iter().try_for_each(|statement| ctx.out.text(&format!("{statement};\n"))),
@@ -100,12 +100,12 @@ async fn show(ctx: &Context, user: Option<String>) -> Result<(), Error> {
     let user = derived::json(&found.user.unwrap_or_default());
     let mut head = json!({
         "email": user["email"], "status": user["status"], "roles": user["roles"],
-        "groups": found.groups, "privileges": found.privileges,
+        "groups": access.groups, "privileges": access.privileges,
     });
     if ctx.out.format() == Format::Table {
         ctx.out.one(&head)?;
-        ctx.out.line(if found.tables.is_empty() { "The user cannot query." } else { "" })?;
-        return found.tables.iter().flat_map(lines).try_for_each(|line| ctx.out.line(&line));
+        ctx.out.line(if access.tables.is_empty() { "The user cannot query." } else { "" })?;
+        return access.tables.iter().flat_map(lines).try_for_each(|line| ctx.out.line(&line));
     }
     let rows = derived::rows(&found.tables);
     if ctx.out.format() == Format::Json {

@@ -130,23 +130,23 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let store = Store::open(&store_config(&crate::load_config(&config)?))
                 .await
                 .map_err(Error::from)?;
-            let found = archive::list(&store).await?;
-            let unreadable = found.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect();
-            list(ctx, &found.backups.iter().map(backup_message).collect::<Vec<_>>(), unreadable)
+            let listing = archive::list(&store).await?;
+            let unreadable = listing.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect();
+            list(ctx, &listing.backups.iter().map(backup_message).collect::<Vec<_>>(), unreadable)
         }
         Cmd::List { .. } => {
             let request = ListBackupsRequest::default();
-            let found =
+            let listing =
                 lakewright_api::whole_list!(ctx.admin().await?, list_backups, backups, request)
                     .map_err(|s| explain(&s))?
                     .into_inner();
-            if let Some(until) = views::time(&found.held_until).as_str() {
+            if let Some(until) = views::time(&listing.held_until).as_str() {
                 ctx.out.remark(&format!(
                     "garbage collection is paused until {until} after the restore; resume it \
                      with `lakewright backup release`"
                 ));
             }
-            list(ctx, &found.backups, found.unreadable)
+            list(ctx, &listing.backups, listing.unreadable)
         }
         Cmd::Release => {
             let response = ctx

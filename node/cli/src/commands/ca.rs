@@ -51,10 +51,10 @@ pub(crate) fn run(out: &Output, cmd: Cmd) -> Result<(), Error> {
                 [] => "To use the certificate in [tls] too, issue it with --address HOST for each \
                  name that clients connect to."
                     .to_owned(),
-                known => format!(
+                host_names => format!(
                     "You can also use this certificate and key in [tls]. Clients must connect \
                      to {} with --ca ca.pem.",
-                    known.join(", ")
+                    host_names.join(", ")
                 ),
             };
             let next = format!(

@@ -205,8 +205,8 @@ async fn set(ctx: &Context, node: u64, state: MemberState) -> Result<Member, Err
 }
 
 async fn status(ctx: &Context) -> Result<(), Error> {
-    let found = cluster(ctx).await?;
-    let rows: Vec<Value> = found
+    let status = cluster(ctx).await?;
+    let rows: Vec<Value> = status
         .members
         .iter()
         .map(|m| {
@@ -234,7 +234,7 @@ async fn status(ctx: &Context) -> Result<(), Error> {
         ("VERSION", "version"),
     ];
     ctx.out.list(&rows, &columns, "no nodes")?;
-    for m in found.members.iter().filter(|m| m.clock_ahead.abs() > 3.0) {
+    for m in status.members.iter().filter(|m| m.clock_ahead.abs() > 3.0) {
         let way = if m.clock_ahead > 0.0 { "ahead of" } else { "behind" };
         ctx.out.remark(&format!(
             "The clock of node {} is {:.0} s {way} the leader's. Synchronize all machines \
@@ -243,21 +243,21 @@ async fn status(ctx: &Context) -> Result<(), Error> {
             m.clock_ahead.abs()
         ));
     }
-    for m in found.members.iter().filter(|m| m.needed_for_quorum) {
+    for m in status.members.iter().filter(|m| m.needed_for_quorum) {
         ctx.out.remark(&format!("Do not stop node {} yet: the quorum needs its vote.", m.id));
     }
-    for m in found.members.iter().filter(|m| m.state() == MemberState::Draining) {
+    for m in status.members.iter().filter(|m| m.state() == MemberState::Draining) {
         if let Some(work) = drain::in_progress(m) {
             ctx.out.remark(&format!("Node {} is draining and has {work} in progress.", m.id));
         }
     }
-    for why in &found.unplaced {
+    for why in &status.unplaced {
         ctx.out.remark(&format!("Unassigned work: {why}."));
     }
-    if let Some(versions) = versions(&found.members) {
+    if let Some(versions) = versions(&status.members) {
         ctx.out.remark(&versions);
     }
-    if found.leader == 0 {
+    if status.leader == 0 {
         ctx.out.remark(
             "There is no leader. Writes are unavailable until a majority of voting nodes can \
              reach each other.",
@@ -272,11 +272,11 @@ pub(crate) fn versions(members: &[Member]) -> Option<String> {
     for m in members {
         by.entry(&m.version).or_default().push(m.id.to_string());
     }
-    let each: Vec<String> =
+    let descriptions: Vec<String> =
         by.iter().map(|(version, nodes)| format!("{version} on {}", nodes.join(", "))).collect();
     let what = "new features are unavailable until every node is upgraded";
-    (each.len() > 1)
-        .then(|| format!("The nodes run several versions ({}): {what}.", each.join("; ")))
+    (descriptions.len() > 1)
+        .then(|| format!("The nodes run several versions ({}): {what}.", descriptions.join("; ")))
 }
 
 async fn token(ctx: &Context, ttl: Duration) -> Result<(), Error> {

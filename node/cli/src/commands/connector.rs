@@ -268,8 +268,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ListConnectorsRequest { tenant: tenant, recent_runs: 0_u32 },
                 connectors
             ) {
-                Ok(found) => {
-                    let rows: Vec<_> = found.iter().map(|c| shown(ctx, c)).collect();
+                Ok(connectors) => {
+                    let rows: Vec<_> = connectors.iter().map(|c| shown(ctx, c)).collect();
                     let columns = [
                         ("NAME", "name"),
                         ("KIND", "kind"),

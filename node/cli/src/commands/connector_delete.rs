@@ -14,11 +14,11 @@ use crate::client::{explain, pages};
 pub(crate) async fn run(ctx: &Context, name: &str, yes: bool) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let tenant = ctx.tenant();
-    let found = match admin
+    let connector = match admin
         .get_connector(GetConnectorRequest { tenant: tenant.clone(), connector: name.to_owned() })
         .await
     {
-        Ok(found) => found.into_inner(),
+        Ok(response) => response.into_inner(),
         Err(status) => {
             return Err(
                 explain_with_suggestions(&admin, What::Connector, &tenant, name, status).await
@@ -26,7 +26,7 @@ pub(crate) async fn run(ctx: &Context, name: &str, yes: bool) -> Result<(), Erro
         }
     };
     // Use the ID from here on, because the name could be reused.
-    let api::Connector { id, name, .. } = found;
+    let api::Connector { id, name, .. } = connector;
     if !yes {
         let status: i32 = api::RunStatus::Running.into();
         let open = pages!(
@@ -52,10 +52,10 @@ pub(crate) async fn run(ctx: &Context, name: &str, yes: bool) -> Result<(), Erro
         DeleteConnectorRequest { tenant, connector: id.clone(), request_id: String::new() };
     let warning =
         admin.delete_connector(request).await.map_err(|s| explain(&s))?.into_inner().warning;
-    let held = if warning.is_empty() { String::new() } else { format!("\nwarning: {warning}") };
+    let warning_line = if warning.is_empty() { String::new() } else { format!("\nwarning: {warning}") };
     let again = ", and a new connector of the same name and source will update it";
     ctx.out.summary(
-        &format!("deleted connector {name} ({id}); ingested data is kept{again}{held}"),
+        &format!("deleted connector {name} ({id}); ingested data is kept{again}{warning_line}"),
         &json!({ "id": id, "name": name, "deleted": true, "warning": warning }),
     )
 }
@@ -79,8 +79,8 @@ pub(crate) async fn with_records(ctx: &Context, name: String, yes: bool) -> Resu
         )?;
     }
     let request = GetConnectorRequest { tenant: ctx.tenant(), connector: planned.id.clone() };
-    let found = admin.get_connector(request).await.map_err(|s| explain(&s))?.into_inner();
-    if found.status() != api::ConnectorStatus::Deleted {
+    let connector = admin.get_connector(request).await.map_err(|s| explain(&s))?.into_inner();
+    if connector.status() != api::ConnectorStatus::Deleted {
         let request = DeleteConnectorRequest {
             tenant: ctx.tenant(),
             connector: planned.id.clone(),

@@ -93,7 +93,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let tenant = ctx.tenant();
     match cmd {
         Cmd::List { connector, run, entity, reason, open, limit } => {
-            let found = pages!(
+            let listing = pages!(
                 admin,
                 limit.limit,
                 list_dead_letters,

@@ -174,8 +174,8 @@ fn confirm_plan(ctx: &Context, plan: &api::SubjectErasurePlan) -> Result<(), Err
     show_remains(ctx, plan);
     let listed = |count: fn(&api::SubjectErasureTable) -> u64| {
         let tables = plan.tables.iter().filter(|table| count(table) > 0);
-        let each = Vec::from_iter(tables.map(|own| format!("{} in {}", count(own), own.table)));
-        if each.is_empty() { "none".to_owned() } else { each.join(", ") }
+        let counts = Vec::from_iter(tables.map(|table| format!("{} in {}", count(table), table.table)));
+        if counts.is_empty() { "none".to_owned() } else { counts.join(", ") }
     };
     let what = format!(
         "Rows to erase: {}. Rows that only lose a value: {}. This cannot be undone, and deleted \
@@ -230,12 +230,12 @@ fn show_match(ctx: &Context, table: &str, column: &str, rows: u64) {
 
 /// Lists what the user must judge, and the catalog records that change.
 fn show_remains(ctx: &Context, plan: &api::SubjectErasurePlan) {
-    for own in plan.tables.iter().filter(|own| own.rows + own.cleared == 0 && own.files > 0) {
+    for table in plan.tables.iter().filter(|table| table.rows + table.cleared == 0 && table.files > 0) {
         ctx.out
-            .remark(&format!("{} loses any rows that were computed from the subject's", own.table));
+            .remark(&format!("{} loses any rows that were computed from the subject's", table.table));
     }
-    for own in &plan.matches {
-        show_match(ctx, &own.table, &own.column, own.rows);
+    for matched in &plan.matches {
+        show_match(ctx, &matched.table, &matched.column, matched.rows);
     }
     if !plan.matches.is_empty() {
         ctx.out.remark("if those rows are the subject's, add an identifier that they have");
@@ -286,9 +286,9 @@ async fn follow(ctx: &Context, mut erasure: api::SubjectErasure) -> Result<(), E
     for exception in content["exceptions"].as_array().into_iter().flatten() {
         ctx.out.remark(&format!("exception: {}", exception["reason"].as_str().unwrap_or_default()));
     }
-    for own in content["matches"].as_array().into_iter().flatten() {
-        let name = |member: &str| own[member].as_str().unwrap_or_default();
-        show_match(ctx, name("table"), name("column"), own["rows"].as_u64().unwrap_or_default());
+    for matched in content["matches"].as_array().into_iter().flatten() {
+        let name = |member: &str| matched[member].as_str().unwrap_or_default();
+        show_match(ctx, name("table"), name("column"), matched["rows"].as_u64().unwrap_or_default());
     }
     let text = format!(
         "erasure {number} rewrote {} files, and the rescan found none of the subject's rows; print \

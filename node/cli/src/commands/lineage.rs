@@ -63,16 +63,16 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         limit,
         from: start,
     };
-    let found = match admin.walk_lineage(request).await {
-        Ok(found) => found.into_inner(),
+    let graph = match admin.walk_lineage(request).await {
+        Ok(response) => response.into_inner(),
         Err(status) => {
             return Err(
                 explain_with_suggestions(&admin, What::Table, &tenant, &table, status).await
             );
         }
     };
-    print(ctx, &found)?;
-    if found.truncated {
+    print(ctx, &graph)?;
+    if graph.truncated {
         ctx.out.notice("output truncated; increase --limit to see more");
     }
     Ok(())

@@ -163,8 +163,8 @@ async fn send(admin: &Admin, first: UploadFileRequest, content: Content) -> Resu
 
 /// Returns the last component of a directory or hub name, without the revision.
 fn default_name(model: &str) -> &str {
-    let own = model.trim_end_matches('/').split('@').next().unwrap_or_default();
-    own.rsplit('/').next().unwrap_or_default()
+    let repository = model.trim_end_matches('/').split('@').next().unwrap_or_default();
+    repository.rsplit('/').next().unwrap_or_default()
 }
 
 async fn list(
@@ -183,7 +183,7 @@ pub(super) async fn ensure(ctx: &Context, model: &str) -> Result<String, Error> 
         return Ok(model.to_owned());
     }
     let name = default_name(model);
-    if !list(ctx, None).await?.iter().any(|known| known.name == name) {
+    if !list(ctx, None).await?.iter().any(|installed| installed.name == name) {
         ctx.out.hint(&format!("adding model {model}"));
         upload(ctx, model, name).await?;
     }
@@ -250,11 +250,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             super::pack::settings::enable_model(ctx, Box::pin(ensure(ctx, &model))).await
         }
         Cmd::List(limit) => {
-            let found = list(ctx, limit.limit).await?;
+            let models = list(ctx, limit.limit).await?;
             let row = |m: &lakewright_api::admin::Model| -> Value {
                 json!({ "name": m.name, "bytes": m.bytes, "of": if m.common { "all tenants" } else { "the tenant" } })
             };
-            let rows: Vec<Value> = found.iter().map(row).collect();
+            let rows: Vec<Value> = models.iter().map(row).collect();
             let columns = [("NAME", "name"), ("BYTES", "bytes"), ("OF", "of")];
             let none = "no models; add one with `lakewright model add \
              sentence-transformers/all-MiniLM-L6-v2`";

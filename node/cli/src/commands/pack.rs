@@ -123,7 +123,7 @@ pub(crate) enum Cmd {
 
 /// Returns the files of a built-in pack.
 fn builtin(name: &str) -> Option<Vec<PackFile>> {
-    let (_, files) = lakewright_server::packs::BUILTIN.iter().find(|(known, _)| *known == name)?;
+    let (_, files) = lakewright_server::packs::BUILTIN.iter().find(|(builtin_name, _)| *builtin_name == name)?;
     let file = |(path, content): &(&str, &str)| PackFile {
         path: (*path).to_owned(),
         content: content.as_bytes().to_vec(),
@@ -151,7 +151,7 @@ pub(crate) async fn resolve_argument(
                 prefer_pinned: false,
             })
             .await;
-        let stored = stored.ok().and_then(|found| found.into_inner().pack);
+        let stored = stored.ok().and_then(|response| response.into_inner().pack);
         if stored.is_none_or(|p| p.pinned_by.iter().any(|by| tenant.is_empty() || *by == tenant)) {
             ctx.out.remark(&format!(
                 "using this release's version; `lakewright pack load {pack} --pin` pins it"
@@ -181,10 +181,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 nested: load::value_name(hints.nested),
             };
             match ctx.with_status("sampling records", admin.infer_pack(request)).await {
-                Ok(found) => {
-                    let found = found.into_inner();
-                    found.remarks.iter().for_each(|remark| ctx.out.remark(remark));
-                    found.files.iter().try_for_each(|file| ctx.out.bytes(&file.content))
+                Ok(response) => {
+                    let inferred = response.into_inner();
+                    inferred.remarks.iter().for_each(|remark| ctx.out.remark(remark));
+                    inferred.files.iter().try_for_each(|file| ctx.out.bytes(&file.content))
                 }
                 Err(status) => Err(explain_with_suggestions(
                     &admin,
@@ -205,7 +205,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 })
                 .await
             {
-                Ok(found) => show(ctx, &found.into_inner().files),
+                Ok(response) => show(ctx, &response.into_inner().files),
                 Err(status) => {
                     Err(explain_with_suggestions(&admin, What::Pack, &tenant, &pack, status).await)
                 }
@@ -213,7 +213,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
         Cmd::List(args) => {
             let any = String::new();
-            let found =
+            let packs =
                 pages!(admin, args.limit, list_packs, ListPacksRequest { tenant: any }, packs)
                     .map_err(|s| explain(&s))?;
             let rows = derived::rows(&found);
@@ -249,7 +249,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 .plan_pack(PlanPackRequest { tenant: tenant.clone(), pack: name, files })
                 .await
             {
-                Ok(found) => plan::show_planned(ctx, found.get_ref()),
+                Ok(response) => plan::show_planned(ctx, response.get_ref()),
                 Err(status) => {
                     Err(explain_with_suggestions(&admin, What::Pack, &tenant, &pack, status).await)
                 }
@@ -268,7 +268,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 .get_pack_drift(GetPackDriftRequest { tenant: tenant.clone(), entity, records })
                 .await
             {
-                Ok(found) => pack_drift::show(ctx, &found.into_inner().entities),
+                Ok(response) => pack_drift::show(ctx, &response.into_inner().entities),
                 Err(status) => {
                     Err(explain_with_suggestions(&admin, What::Tenant, "", &tenant, status).await)
                 }
@@ -302,11 +302,11 @@ async fn load_dir(
         Some(files) => files,
         None => read_dir(dir).map_err(|mut e| {
             if !dir.exists() && dir.components().count() == 1 {
-                let known: Vec<&str> =
+                let builtin_names: Vec<&str> =
                     lakewright_server::packs::BUILTIN.iter().map(|(name, _)| *name).collect();
                 e.message += &format!(
                     ", and no built-in pack has this name{}",
-                    suggestion(&dir.to_string_lossy(), &known)
+                    suggestion(&dir.to_string_lossy(), &builtin_names)
                 );
             }
             e

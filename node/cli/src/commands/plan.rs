@@ -83,7 +83,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             ctx.out.one(&derived::json(stored.map_err(refused)?.get_ref()))
         }
         Cmd::List(args) => {
-            let found = pages!(admin, args.limit, list_plans, ListPlansRequest {}, plans)
+            let plans = pages!(admin, args.limit, list_plans, ListPlansRequest {}, plans)
                 .map_err(refused)?;
             let columns = [
                 ("NAME", "name"),

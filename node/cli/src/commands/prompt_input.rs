@@ -43,7 +43,7 @@ pub(crate) fn command(line: &str) -> Option<Command> {
 
 /// Splits input into complete statements and the remainder after the last `;`.
 pub(crate) fn statements(text: &str) -> (Vec<&str>, &str) {
-    let mut found = Vec::new();
+    let mut statements = Vec::new();
     let mut from = 0;
     let mut at = 0;
     while let Some(c) = text[at..].chars().next() {
@@ -54,15 +54,15 @@ pub(crate) fn statements(text: &str) -> (Vec<&str>, &str) {
             '-' if rest.starts_with("--") => rest.find('\n').unwrap_or(rest.len()),
             '/' if rest.starts_with("/*") => rest.find("*/").map_or(rest.len(), |n| n + 2),
             ';' => {
-                found.push(text[from..at].trim());
+                statements.push(text[from..at].trim());
                 from = at + 1;
                 1
             }
             c => c.len_utf8(),
         };
     }
-    found.retain(|s| !s.is_empty());
-    (found, text[from..].trim())
+    statements.retain(|s| !s.is_empty());
+    (statements, text[from..].trim())
 }
 
 const WORDS: &[&str] = &[

@@ -29,10 +29,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         return ctx.out.summary(&format!("cancelled query {id}"), &json!({ "id": id }));
     }
     let request = ListQueriesRequest { tenant, ..Default::default() };
-    let found = lakewright_api::whole_list!(admin, list_queries, queries, request)
+    let listing = lakewright_api::whole_list!(admin, list_queries, queries, request)
         .map_err(|s| explain(&s))?
         .into_inner();
-    for node in found.unreachable_nodes {
+    for node in listing.unreachable_nodes {
         ctx.out.remark(&format!("node {node} did not respond, so its queries are missing"));
     }
     let columns = [

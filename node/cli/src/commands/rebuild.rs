@@ -48,7 +48,7 @@ pub(crate) async fn run(
             })
             .await;
         let rebuild = match response {
-            Ok(found) => found.into_inner().rebuild.unwrap_or_default(),
+            Ok(response) => response.into_inner().rebuild.unwrap_or_default(),
             Err(status) => {
                 bar.abandon();
                 return Ok(Err(explain(&status)));

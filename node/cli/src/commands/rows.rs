@@ -78,7 +78,7 @@ pub(crate) async fn read_shortening(
     let mut client = reader(flight);
     let info = client.execute(query, None).await.map_err(|e| explain_flight(&e))?;
     let schema = info.clone().try_decode_schema().map_err(|e| explain_flight(&e.into()))?;
-    let mut found = Rows {
+    let mut table = Rows {
         columns: schema.fields().iter().map(|field| field.name().clone()).collect(),
         freshness: serde_json::from_slice(&info.app_metadata).unwrap_or_default(),
         ..Rows::default()
@@ -96,17 +96,17 @@ pub(crate) async fn read_shortening(
                 let mut row: Vec<_> =
                     values.collect::<Result<_, _>>().map_err(|e| explain_flight(&e.into()))?;
                 if bytes + size(&row) > max_bytes {
-                    for (column, value) in found.columns.iter().zip(&mut row) {
+                    for (column, value) in table.columns.iter().zip(&mut row) {
                         value.iter_mut().for_each(|text| shorten(column, text));
                     }
                 }
                 bytes += size(&row);
-                if found.rows.len() == limit as usize || bytes > max_bytes {
-                    return Ok(Rows { is_truncated: true, ..found });
+                if table.rows.len() == limit as usize || bytes > max_bytes {
+                    return Ok(Rows { is_truncated: true, ..table });
                 }
-                found.rows.push(row);
+                table.rows.push(row);
             }
         }
     }
-    Ok(found)
+    Ok(table)
 }

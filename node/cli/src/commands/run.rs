@@ -170,9 +170,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ListRunsRequest { tenant: tenant, connector: connector, status: status },
                 runs
             ) {
-                Ok(found) => list(
+                Ok(runs) => list(
                     ctx,
-                    &found,
+                    &runs,
                     "no runs; start one with `lakewright run start CONNECTOR --follow`",
                 ),
                 Err(status) => Err(explain_with_suggestions(

@@ -68,7 +68,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             }
         }
         Cmd::List { limit } => {
-            let found = pages!(
+            let schedules = pages!(
                 admin,
                 limit.limit,
                 list_schedules,

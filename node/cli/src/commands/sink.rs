@@ -89,7 +89,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
         Cmd::List => {
             let request = ListSinksRequest { tenant, ..Default::default() };
-            let found = lakewright_api::whole_list!(admin, list_sinks, sinks, request)
+            let response = lakewright_api::whole_list!(admin, list_sinks, sinks, request)
                 .map_err(|s| explain(&s))?;
             let rows = derived::rows(&found.get_ref().sinks);
             let columns = [

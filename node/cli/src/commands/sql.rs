@@ -114,13 +114,13 @@ pub(super) async fn connect_to_tenant(ctx: &Context) -> Result<Client, Error> {
     }
     let name = wanted.parse::<uuid::Uuid>().map_or_else(|_| wanted.clone(), |id| id.to_string());
     let query = "SELECT slug, tenant_id FROM system.tenants".to_owned();
-    let own = fetch_text(&mut client, query).await?.pop().unwrap_or_default();
-    if own.contains(&name) {
+    let tenant_names = fetch_text(&mut client, query).await?.pop().unwrap_or_default();
+    if tenant_names.contains(&name) {
         return Ok(client);
     }
     let message = format!(
         "the token can only query tenant {:?}; use a token for {wanted:?} or omit --tenant",
-        own.first().map_or("", String::as_str)
+        tenant_names.first().map_or("", String::as_str)
     );
     Err(Error::new(ErrorCode::InvalidArgument, message))
 }
@@ -135,7 +135,7 @@ const OTHER_STATEMENTS: [&str; 13] = [
 /// earlier ones must not run either.
 fn changes_only_access(whole: &str, statements: &[&str]) -> Result<bool, Error> {
     let is_other = |sql: &&str| {
-        matches!(WriteStatement::parse(*sql), Ok(Some(own)) if !own.changes_access())
+        matches!(WriteStatement::parse(*sql), Ok(Some(statement)) if !statement.changes_access())
             || words_of(sql).first().is_some_and(|word| {
                 let word = word.split(|c: char| !c.is_ascii_alphabetic()).next();
                 word.is_some_and(|word| OTHER_STATEMENTS.contains(&word))
@@ -157,7 +157,7 @@ async fn run_script(
     let mut is_open = false;
     for (number, sql) in (1..).zip(statements) {
         let words = words_of(sql);
-        let has = |word: &str| words.iter().any(|own| own == word);
+        let has = |word: &str| words.iter().any(|written| written == word);
         let run = async {
             let info = begin(client, (*sql).to_owned()).await?;
             match words.first().map_or("", String::as_str) {

@@ -92,8 +92,8 @@ fn show(ctx: &Context, result: &SyncProgress) -> Result<(), Error> {
 /// Returns one row for each stream, table, mart and index.
 fn rows(result: &SyncProgress) -> Vec<Value> {
     let mut rows = Vec::new();
-    for own in &result.streams {
-        let counts = || own.runs.iter().filter_map(|run| run.counts.as_ref());
+    for stream in &result.streams {
+        let counts = || stream.runs.iter().filter_map(|run| run.counts.as_ref());
         rows.push(json!({
             "kind": "stream", "name": own.stream, "error": own.error,
             "state": views::word(own.state().as_str_name(), "SYNC_STATE_"),

@@ -179,7 +179,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ..Default::default()
             };
             match admin.publish_tables(request).await {
-                Ok(found) => return published(ctx, &found.into_inner().tables),
+                Ok(response) => return published(ctx, &response.into_inner().tables),
                 Err(status) => (table, status),
             }
         }
@@ -191,7 +191,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 })
                 .await
             {
-                Ok(found) => return describe(ctx, &found.into_inner()),
+                Ok(response) => return describe(ctx, &response.into_inner()),
                 Err(status) => (table, status),
             }
         }

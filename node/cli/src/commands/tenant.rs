@@ -100,7 +100,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             );
         }
         Cmd::List(args) => {
-            let found = pages!(admin, args.limit, list_tenants, ListTenantsRequest {}, tenants)
+            let tenants = pages!(admin, args.limit, list_tenants, ListTenantsRequest {}, tenants)
                 .map_err(|s| explain(&s))?;
             let rows = derived::rows(&found);
             let columns = [

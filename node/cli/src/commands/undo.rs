@@ -83,7 +83,7 @@ pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
     if list {
         let limit = limit.unwrap_or(100);
         let request = ListOperationsRequest { tenant, table, files, limit, ..Default::default() };
-        let found = lakewright_api::whole_list!(admin, list_operations, operations, request)
+        let response = lakewright_api::whole_list!(admin, list_operations, operations, request)
             .map_err(|s| explain(&s))?;
         let rows = derived::rows(&found.get_ref().operations);
         let columns = [
@@ -96,7 +96,7 @@ pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
             ("SUMMARY", "summary"),
         ];
         ctx.out.list(&rows, &columns, "no operations")?;
-        if found.get_ref().truncated {
+        if response.get_ref().truncated {
             notice_limit(rows.len());
         }
         return Ok(());
@@ -122,7 +122,7 @@ async fn list_held(ctx: &Context, admin: Admin, table: String) -> Result<(), Err
     // The limit does not apply to held deliveries.
     let request =
         ListOperationsRequest { tenant: ctx.tenant(), table, limit: 1, ..Default::default() };
-    let found = lakewright_api::whole_list!(admin, list_operations, operations, request)
+    let listing = lakewright_api::whole_list!(admin, list_operations, operations, request)
         .map_err(|s| explain(&s))?
         .into_inner();
     let question = found.question.unwrap_or_default();

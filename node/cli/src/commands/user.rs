@@ -158,9 +158,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let base = Box::pin(super::console::address(ctx, url)).await?;
             if preset.is_some() && r.is_empty() {
                 let request = api::GetUserRequest { tenant: tenant.clone(), user: email.clone() };
-                let found = admin.get_user(request).await;
+                let response = admin.get_user(request).await;
                 r.extend(
-                    found.is_err_and(|s| s.code() == tonic::Code::NotFound).then_some(Role::Viewer),
+                    response.is_err_and(|s| s.code() == tonic::Code::NotFound).then_some(Role::Viewer),
                 );
             }
             if !r.is_empty() {

@@ -144,7 +144,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             ctx.out.summary(&done, &derived::json(updated.get_ref()))
         }
         Cmd::List { limit } => {
-            let found = pages!(
+            let webhooks = pages!(
                 admin,
                 limit.limit,
                 list_webhooks,

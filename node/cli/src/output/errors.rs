@@ -22,12 +22,12 @@ impl ErrorFormat {
     /// Finds the choice on a command line that cannot be parsed.
     pub(crate) fn of_invalid(arguments: &[OsString]) -> Self {
         let options = Vec::from_iter(arguments.iter().take_while(|word| *word != "--"));
-        let given =
+        let requested =
             options.iter().enumerate().rev().find_map(|(at, word)| match word.to_str()? {
                 "--errors" => options.get(at + 1)?.to_str(),
                 word => word.strip_prefix("--errors="),
             });
-        match given.map(str::to_owned).or_else(|| std::env::var(VARIABLE).ok()).as_deref() {
+        match requested.map(str::to_owned).or_else(|| std::env::var(VARIABLE).ok()).as_deref() {
             Some("json") => Self::Json,
             _ => Self::Text,
         }

@@ -127,7 +127,7 @@ podman exec lakewright lakewright status
 ```text
 lakewright in output
 ```"#;
-    let found: Vec<String> = invocations(page).iter().map(|words| words[1..].join(",")).collect();
+    let parsed: Vec<String> = invocations(page).iter().map(|words| words[1..].join(",")).collect();
     let expected = [
         r#"sql,a 'b' | "c" # d,$e,"#,
         "load,-,--name,1_x",
@@ -136,5 +136,5 @@ lakewright in output
         "completions,bash",
         "status",
     ];
-    assert_eq!(found, expected);
+    assert_eq!(parsed, expected);
 }

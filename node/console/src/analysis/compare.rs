@@ -242,19 +242,19 @@ async fn fill(cx: &Context, mut subject: Subject, body: &mut Comparison) -> Resu
         body.address = subject.ask.question.address();
     }
     let limit = if cx.param("more").is_empty() { 0 } else { MORE_GROUPS };
-    let mut found = compare_question(cx.admin(), cx.tenant(), &mut subject.ask, limit).await?;
-    found.notices.retain(|notice| !body.passport.covers(notice));
+    let mut comparison = compare_question(cx.admin(), cx.tenant(), &mut subject.ask, limit).await?;
+    comparison.notices.retain(|notice| !body.passport.covers(notice));
     body.words = subject.ask.words();
     body.can_trace = body.passport.can_trace_question(&subject.ask.question);
-    let stories = Box::pin(Stories::of(cx, &subject.ask, &found, [from, to])).await?;
-    body.answer = Some(answer(cx, &subject, &found, [from, to], body.can_trace, stories.as_ref()));
+    let stories = Box::pin(Stories::of(cx, &subject.ask, &comparison, [from, to])).await?;
+    body.answer = Some(answer(cx, &subject, &comparison, [from, to], body.can_trace, stories.as_ref()));
     Ok(())
 }
 
 fn answer(
     cx: &Context,
     subject: &Subject,
-    found: &pb::MetricComparison,
+    comparison: &pb::MetricComparison,
     [from, to]: [Period; 2],
     can_trace: bool,
     stories: Option<&Stories>,
@@ -266,19 +266,19 @@ fn answer(
         bars.push(subject.bar(name.text.clone(), amount, name.href.clone()));
         rows.push(Mover { cells: [name, before, after, plain(subject.change(amount))], story });
     };
-    for group in &found.contributors {
+    for group in &comparison.contributors {
         let key: Value = serde_json::from_str(&group.key_json).unwrap_or_default();
-        let keys = Vec::from_iter(found.by.iter().map(|by| key[by].as_str().map(str::to_owned)));
-        let own = subject.ask.cell(&subject.ask.metrics[0].name, &keys);
-        let null = |by: &String| if found.masked.contains(by) { HIDDEN } else { "(none)" };
+        let keys = Vec::from_iter(comparison.by.iter().map(|by| key[by].as_str().map(str::to_owned)));
+        let cell = subject.ask.cell(&subject.ask.metrics[0].name, &keys);
+        let null = |by: &String| if comparison.masked.contains(by) { HIDDEN } else { "(none)" };
         let names: Vec<&str> =
-            found.by.iter().map(|by| key[by].as_str().unwrap_or(null(by))).collect();
+            comparison.by.iter().map(|by| key[by].as_str().unwrap_or(null(by))).collect();
         let cells = [(from, &group.before), (to, &group.after)].map(|(period, value)| Cell {
             text: subject.number(value),
             href: if value.is_empty() || !can_trace {
                 String::new()
             } else {
-                own.clone().during(&period.name()).trace_address()
+                cell.clone().during(&period.name()).trace_address()
             },
         });
         // A group that has gone has its records in the earlier period.
@@ -296,29 +296,29 @@ fn answer(
         add(name, cells, &group.contribution, story);
     }
     let blank = || [0, 1].map(|_| plain(String::new()));
-    if found.other_groups > 0 {
+    if comparison.other_groups > 0 {
         let name = Cell {
-            text: format!("Other ({})", found.other_groups),
+            text: format!("Other ({})", comparison.other_groups),
             href: cx.link(&[("more", "1")]),
         };
-        add(name, blank(), &found.other, String::new());
+        add(name, blank(), &comparison.other, String::new());
     }
-    if found.unattributed.parse() != Ok(0.0_f64) {
-        add(plain("Unattributed".to_owned()), blank(), &found.unattributed, String::new());
+    if comparison.unattributed.parse() != Ok(0.0_f64) {
+        add(plain("Unattributed".to_owned()), blank(), &comparison.unattributed, String::new());
     }
     let in_words = |notice: &String| {
         notice
-            .replace(&found.from_condition, &from.label())
-            .replace(&found.to_condition, &to.label())
+            .replace(&comparison.from_condition, &from.label())
+            .replace(&comparison.to_condition, &to.label())
     };
     Answer {
-        group: found.by.iter().map(|name| subject.dimension(name)).collect::<Vec<_>>().join(", "),
+        group: comparison.by.iter().map(|name| subject.dimension(name)).collect::<Vec<_>>().join(", "),
         figures: [
-            (from.label(), subject.number(&found.before)),
-            (to.label(), subject.number(&found.after)),
-            ("Change".to_owned(), subject.change(&found.change)),
+            (from.label(), subject.number(&comparison.before)),
+            (to.label(), subject.number(&comparison.after)),
+            ("Change".to_owned(), subject.change(&comparison.change)),
         ],
-        notices: found.notices.iter().map(in_words).collect(),
+        notices: comparison.notices.iter().map(in_words).collect(),
         movers: subject.chart("Largest movers".to_owned(), bars),
         rows,
         has_customers: stories.is_some(),

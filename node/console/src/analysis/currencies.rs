@@ -37,8 +37,8 @@ async fn find(mut admin: Admin, flight: Flight, tenant: String) -> Option<Vec<St
     if selects.is_empty() {
         return None;
     }
-    let found = rows(flight, &selects.join(" UNION ")).await?;
-    let mut codes = BTreeSet::from_iter(found.into_iter().flatten().flatten());
+    let code_rows = rows(flight, &selects.join(" UNION ")).await?;
+    let mut codes = BTreeSet::from_iter(code_rows.into_iter().flatten().flatten());
     codes.retain(|code| {
         let is_code = code.len() == 3 && code.bytes().all(|c| c.is_ascii_uppercase());
         is_code && *code != sheet.base && sheet.rates.iter().all(|rate| rate.currency != *code)

@@ -46,7 +46,7 @@ impl Remaining {
                 remains.push(
                     row?.iter()
                         .zip(&matching)
-                        .any(|(own, all)| all.is_some_and(|all| all.contains(own))),
+                        .any(|(cell, all)| all.is_some_and(|all| all.contains(cell))),
                 );
             }
             let remaining = filter_record_batch(&batch, &BooleanArray::from(remains))?;

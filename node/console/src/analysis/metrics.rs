@@ -47,23 +47,23 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     if !cx.param("metric").is_empty() {
         return Box::pin(explore::show(&cx)).await;
     }
-    let mut found = catalog::metrics(&cx).await?;
+    let mut listing = catalog::metrics(&cx).await?;
     let wanted = cx.param("model");
     if wanted.is_empty() {
-        found.metrics.retain(|metric| !metric.hidden);
-    } else if found.models.iter().any(|model| model.name == wanted) {
-        found.metrics.retain(|metric| metric.model == wanted);
+        listing.metrics.retain(|metric| !metric.hidden);
+    } else if listing.models.iter().any(|model| model.name == wanted) {
+        listing.metrics.retain(|metric| metric.model == wanted);
     } else {
         return Err(Error::not_found(format!("model {wanted} does not exist")));
     }
     // The model after which a subject is named comes first, and then the order of definition.
-    found.metrics.sort_by_cached_key(|metric| {
-        let is_other = !title(metric, &found.models).eq_ignore_ascii_case(&metric.model);
+    listing.metrics.sort_by_cached_key(|metric| {
+        let is_other = !title(metric, &listing.models).eq_ignore_ascii_case(&metric.model);
         (is_other, metric.pack.clone(), metric.file.clone(), metric.line)
     });
     let mut subjects: Vec<Subject> = Vec::new();
-    for metric in &found.metrics {
-        let title = title(metric, &found.models);
+    for metric in &listing.metrics {
+        let title = title(metric, &listing.models);
         let has_description = !metric.description.is_empty();
         let entry = Entry {
             name: metric.name.clone(),
@@ -85,6 +85,6 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     let is_restricted = !cx.can(Action::ReadTables) && cx.is_own_tenant();
     cx.render(
         page("metrics", "Metrics"),
-        &Metrics { subjects, errors: found.errors, is_restricted },
+        &Metrics { subjects, errors: listing.errors, is_restricted },
     )
 }

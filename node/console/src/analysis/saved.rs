@@ -41,7 +41,7 @@ struct Naming<'a> {
     pins: bool,
 }
 
-async fn own(cx: &Context) -> Result<Vec<pb::Bookmark>> {
+async fn user_bookmarks(cx: &Context) -> Result<Vec<pb::Bookmark>> {
     let request = pb::ListBookmarksRequest { tenant: cx.tenant(), ..Default::default() };
     Ok(lakewright_api::whole_list!(cx.admin(), list_bookmarks, bookmarks, request)?
         .into_inner()
@@ -53,7 +53,7 @@ fn named(cx: &Context) -> pb::BookmarkRequest {
 }
 
 pub(super) async fn list(cx: Context) -> Result<Response> {
-    let items = own(&cx).await?;
+    let items = user_bookmarks(&cx).await?;
     cx.render(page("saved", "Saved"), &List { items })
 }
 
@@ -62,7 +62,7 @@ pub(crate) async fn pinned(cx: &Context) -> Result<String> {
     if !cx.can(Action::RunQueries) {
         return Ok(String::new());
     }
-    let items = own(cx).await?.into_iter().filter(|item| item.pinned).collect();
+    let items = user_bookmarks(cx).await?.into_iter().filter(|item| item.pinned).collect();
     Ok(Pinned { items }.render()?)
 }
 
@@ -85,7 +85,7 @@ pub(super) async fn save(cx: Context, form: Form) -> Result<Response> {
     if !form.get("title").is_empty() {
         body.name = form.get("title");
         let was_pinned =
-            own(&cx).await?.iter().any(|old| old.pinned && old.name == body.name.trim());
+            user_bookmarks(&cx).await?.iter().any(|old| old.pinned && old.name == body.name.trim());
         let request = pb::SaveBookmarkRequest {
             tenant: cx.tenant(),
             name: body.name.to_owned(),
@@ -106,7 +106,7 @@ pub(super) async fn save(cx: Context, form: Form) -> Result<Response> {
 
 /// Changes only the pin, although the item may have another question than the user's page.
 async fn pin(cx: &Context, id: &str, pinned: bool) -> Result<Response> {
-    let item = own(cx).await?.into_iter().find(|item| item.id == id);
+    let item = user_bookmarks(cx).await?.into_iter().find(|item| item.id == id);
     let item = item.ok_or_else(|| Error::not_found("the saved item does not exist"))?;
     let request = pb::SaveBookmarkRequest {
         tenant: cx.tenant(),

@@ -68,7 +68,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     body.table = indexed_table(all.get(index, "table").unwrap_or_default());
     let passages = cx.param("passages").parse::<u8>().unwrap_or(1).max(1).to_string();
     // A link can have another number.
-    let other = Some(passages.as_str()).filter(|own| !PASSAGES.contains(own));
+    let other = Some(passages.as_str()).filter(|name| !PASSAGES.contains(name));
     body.passages = choices(PASSAGES.into_iter().chain(other), &passages);
     body.is_stale = all.get(index, "stale") == Some("true");
     if all.get(index, "vectors_stale").is_some() {

@@ -122,14 +122,14 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
 
 async fn describe(cx: &Context, name: &str) -> Result<Table> {
     let request = pb::DescribeTableRequest { tenant: cx.tenant(), table: name.to_owned() };
-    let (found, missing) = match cx.admin().describe_table(request).await {
-        Ok(found) => (found.into_inner(), None),
+    let (described, missing) = match cx.admin().describe_table(request).await {
+        Ok(response) => (response.into_inner(), None),
         Err(status) if status.code() == Code::NotFound => {
             (pb::DescribeTableResponse::default(), Some(status))
         }
         Err(status) => return Err(status.into()),
     };
-    let name = found.table.as_ref().map_or_else(|| name.to_owned(), catalog::qualified);
+    let name = described.table.as_ref().map_or_else(|| name.to_owned(), catalog::qualified);
     let mart = match name.split_once('.').unwrap_or(("gold", &name)) {
         ("gold" | "platinum", plain) => {
             catalog::marts(cx).await?.into_iter().find(|mart| mart.name == plain)
@@ -140,7 +140,7 @@ async fn describe(cx: &Context, name: &str) -> Result<Table> {
         return Err(status.into());
     }
     let mut body = Table { href: link(&name).href, name, ..Table::default() };
-    body.rows = fmt::count(found.table.as_ref().map_or(0_u64, |table| table.rows));
+    body.rows = fmt::count(described.table.as_ref().map_or(0_u64, |table| table.rows));
     if let Some(mart) = &mart {
         body.state = mart_state(mart);
         body.rows = fmt::count(mart.rows);
@@ -148,11 +148,11 @@ async fn describe(cx: &Context, name: &str) -> Result<Table> {
         body.notices = vec![mart.waiting.clone()];
         body.can_rebuild = cx.can(Action::RunConnectors);
     }
-    if let Some(rebuild) = found.rebuild.filter(|rebuild| !rebuild.reason.is_empty()) {
+    if let Some(rebuild) = described.rebuild.filter(|rebuild| !rebuild.reason.is_empty()) {
         body.notices.push(format!("A rebuild is pending: {}", rebuild.reason));
     }
     let is_raw = body.name.starts_with("bronze.");
-    for column in found.columns.into_iter().filter(|column| is_raw || !column.system) {
+    for column in described.columns.into_iter().filter(|column| is_raw || !column.system) {
         let kind = catalog::column_type(&column);
         body.columns.push(Column {
             name: column.name,
@@ -161,7 +161,7 @@ async fn describe(cx: &Context, name: &str) -> Result<Table> {
             description: column.description,
         });
     }
-    Ok(Table { stored: found.table, mart, ..body })
+    Ok(Table { stored: described.table, mart, ..body })
 }
 
 /// Returns whether each row has the key of a current Silver row.

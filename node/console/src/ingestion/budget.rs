@@ -224,8 +224,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     let mut members = Vec::new();
     if !selection.dimension.is_empty() {
         // A budget can precede the first figures, and name a member that has none.
-        let known = cx.sql_text(ask.values(&selection.dimension, "")?, MAX_LISTED).await;
-        members.extend(known.unwrap_or_default().into_iter().flatten().flatten());
+        let value_rows = cx.sql_text(ask.values(&selection.dimension, "")?, MAX_LISTED).await;
+        members.extend(value_rows.unwrap_or_default().into_iter().flatten().flatten());
     }
     let cells = selection.cells(&cx).await?;
     let of_member = if selection.member.is_empty() { "" } else { " of " };

@@ -43,8 +43,8 @@ impl Correction {
         // Only the connector of a load has the name of its table.
         let table = format!("silver.{}", connector.name);
         let request = pb::DescribeTableRequest { tenant: cx.tenant(), table };
-        let found = optional(cx.admin().describe_table(request).await)?;
-        Ok(found.map(|_| Self::new(connector.name, letter)))
+        let described = optional(cx.admin().describe_table(request).await)?;
+        Ok(described.map(|_| Self::new(connector.name, letter)))
     }
 
     fn new(table: String, letter: &pb::DeadLetter) -> Self {

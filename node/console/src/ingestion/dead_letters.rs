@@ -48,7 +48,7 @@ fn describe(reason: &str, rule: &str) -> String {
 #[template(path = "ingestion/dead_letters/groups.html")]
 struct Groups<'a> {
     cx: &'a Context,
-    found: pb::GroupDeadLettersResponse,
+    grouped: pb::GroupDeadLettersResponse,
     total: u64,
     query: String,
 }
@@ -63,11 +63,11 @@ pub(super) async fn groups(cx: Context) -> Result<Response> {
     let [connector, run_id, entity] =
         ["connector", "run", "entity"].map(|name| cx.param(name).to_owned());
     let request = pb::GroupDeadLettersRequest { tenant: cx.tenant(), connector, run_id, entity };
-    let found = cx.admin().group_dead_letters(request).await?.into_inner();
-    let total = found.groups.iter().map(|group| group.count).sum();
+    let grouped = cx.admin().group_dead_letters(request).await?.into_inner();
+    let total = grouped.groups.iter().map(|group| group.count).sum();
     cx.render(
         view::page("dead-letters", "Dead letters"),
-        &Groups { cx: &cx, found, total, query: selection(&cx, None) },
+        &Groups { cx: &cx, grouped, total, query: selection(&cx, None) },
     )
 }
 
@@ -103,7 +103,7 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
         page_size: PAGE_SIZE,
         page_token: cx.page_token(),
     };
-    let found = cx.admin().list_dead_letters(request).await?.into_inner();
+    let listing = cx.admin().list_dead_letters(request).await?.into_inner();
     let page = view::page("dead-letters", &title).parent("Dead letters", "/dead-letters");
     let body = List {
         cx: &cx,
@@ -112,8 +112,8 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
         open_only,
         open_link: cx.link(&[("all", "")]),
         all_link: cx.link(&[("all", "1")]),
-        pager: cx.pager(&found.next_page_token),
-        letters: found.dead_letters,
+        pager: cx.pager(&listing.next_page_token),
+        letters: listing.dead_letters,
     };
     cx.render(page, &body)
 }
@@ -152,13 +152,13 @@ fn mark(payload: &[u8], culprit: Option<&str>) -> Vec<Piece> {
     for chunk in payload.utf8_chunks() {
         let text = chunk.valid();
         let mut from = 0;
-        for (at, found) in culprit.into_iter().flat_map(|culprit| text.match_indices(culprit)) {
-            let end = at + found.len();
+        for (at, occurrence) in culprit.into_iter().flat_map(|culprit| text.match_indices(culprit)) {
+            let end = at + occurrence.len();
             if !text[..at].ends_with(char::is_alphanumeric)
                 && !text[end..].starts_with(char::is_alphanumeric)
             {
                 push(&text[from..at], false);
-                push(found, true);
+                push(occurrence, true);
                 from = end;
             }
         }
@@ -173,8 +173,8 @@ fn pieces(payload: &[u8], detail: &str) -> Vec<Piece> {
     let at_position = || {
         let at: usize = detail.rsplit_once(" at byte ")?.1.parse().ok()?;
         let (before, rest) = std::str::from_utf8(payload).ok()?.split_at_checked(at)?;
-        let (found, after) = rest.split_at(rest.chars().next()?.len_utf8());
-        Some(vec![Piece::new(before, false), Piece::new(found, true), Piece::new(after, false)])
+        let (character, after) = rest.split_at(rest.chars().next()?.len_utf8());
+        Some(vec![Piece::new(before, false), Piece::new(character, true), Piece::new(after, false)])
     };
     at_position().unwrap_or_else(|| mark(payload, culprit(detail).as_deref()))
 }

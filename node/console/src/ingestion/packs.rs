@@ -35,13 +35,13 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
         page_size: PAGE_SIZE,
         page_token: cx.page_token(),
     };
-    let found = cx.admin().list_packs(request).await?.into_inner();
-    let pager = cx.pager(&found.next_page_token);
+    let listing = cx.admin().list_packs(request).await?.into_inner();
+    let pager = cx.pager(&listing.next_page_token);
     let builtin = match cx.can(Action::ManagePacks) {
         true => new_connector::describe(&cx, None).await?.builtin_packs,
         false => Vec::new(),
     };
-    cx.render(view::page("packs", "Packs"), &List { cx: &cx, packs: found.packs, builtin, pager })
+    cx.render(view::page("packs", "Packs"), &List { cx: &cx, packs: listing.packs, builtin, pager })
 }
 
 /// Stores a built-in pack, and opens it for review.
@@ -81,7 +81,7 @@ async fn render(cx: &Context, diff: Option<pb::DiffPackReport>) -> Result<Respon
         let request =
             pb::PlanPackRequest { tenant: cx.tenant(), pack: pack.hash.clone(), files: Vec::new() };
         match cx.admin().plan_pack(request).await {
-            Ok(found) => plan = Some(found.into_inner()),
+            Ok(response) => plan = Some(response.into_inner()),
             Err(status) => plan_error = crate::web::Error::from(status).message,
         }
     }

@@ -41,13 +41,13 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
         page_size: PAGE_SIZE,
         page_token: cx.page_token(),
     };
-    let found = match cx.admin().list_runs(request).await {
+    let listing = match cx.admin().list_runs(request).await {
         // A mistyped connector must leave the filter on the page.
         Err(status) if status.code() == tonic::Code::NotFound => pb::ListRunsResponse::default(),
-        found => found?.into_inner(),
+        response => response?.into_inner(),
     };
-    let pager = cx.pager(&found.next_page_token);
-    cx.render(view::page("runs", "Runs"), &List { cx: &cx, runs: found.runs, pager })
+    let pager = cx.pager(&listing.next_page_token);
+    cx.render(view::page("runs", "Runs"), &List { cx: &cx, runs: listing.runs, pager })
 }
 
 #[derive(Template)]

@@ -51,7 +51,7 @@ struct Settings<'a> {
 
 impl Settings<'_> {
     fn is_used(&self, model: &str) -> bool {
-        self.searched.iter().map(|(_, own)| own.as_str()).max() == Some(model)
+        self.searched.iter().map(|(_, used_model)| used_model.as_str()).max() == Some(model)
     }
 }
 
@@ -79,17 +79,17 @@ async fn packs(cx: &Context) -> Result<Vec<Pack>> {
     let stored: Vec<pb::Pack> = all_pages!(cx, list_packs, packs, request);
     let mut packs = Vec::new();
     for pack in stored.into_iter().filter(|pack| pack.pinned_by.contains(&cx.tenant())) {
-        let found = optional(cx.admin().configure_pack(configuring(cx, &pack.name)).await)?;
-        let Some(found) = found.filter(|found| !found.settings.is_empty()) else { continue };
+        let configured = optional(cx.admin().configure_pack(configuring(cx, &pack.name)).await)?;
+        let Some(configured) = configured.filter(|configured| !configured.settings.is_empty()) else { continue };
         let request =
-            pb::GetPackRequest { tenant: cx.tenant(), pack: found.pack, prefer_pinned: false };
+            pb::GetPackRequest { tenant: cx.tenant(), pack: configured.pack, prefer_pinned: false };
         let files = cx.admin().get_pack(request).await?.into_inner().files;
         let entities =
             files.into_iter().find(|file| file.path == "entities.yaml").unwrap_or_default();
         let entities = String::from_utf8_lossy(&entities.content);
         let mut settings = Vec::new();
         let mut model = None;
-        for pb::PackSetting { name, value, default_value: default, accepts } in found.settings {
+        for pb::PackSetting { name, value, default_value: default, accepts } in configured.settings {
             if name == EMBEDDING_MODEL {
                 model = Some(value);
             } else {
@@ -97,7 +97,7 @@ async fn packs(cx: &Context) -> Result<Vec<Pack>> {
                 settings.push(Setting { name, value, default, description, accepts });
             }
         }
-        packs.push(Pack { name: pack.name, etag: found.etag, settings, model });
+        packs.push(Pack { name: pack.name, etag: configured.etag, settings, model });
     }
     packs.sort_by(|a, b| a.name.cmp(&b.name));
     Ok(packs)

@@ -102,8 +102,8 @@ pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
 
 /// Waits for the only message of a response.
 async fn outcome<T>(response: tonic::Response<Streaming<T>>) -> Result<T> {
-    let found = response.into_inner().message().await?;
-    found.ok_or_else(|| Error::internal("the change ended without a result"))
+    let message = response.into_inner().message().await?;
+    message.ok_or_else(|| Error::internal("the change ended without a result"))
 }
 
 async fn undo(cx: &Context, form: &Params, dry_run: bool) -> Result<Effect> {

@@ -101,7 +101,7 @@ impl SavedState {
     pub async fn read(store: &Store, folder: String) -> Result<Option<Self>, Error> {
         for _ in 0..READ_ATTEMPTS {
             let listed = waiting::list(store, &folder).await?;
-            let Some(version) = listed.first().and_then(|own| own.version()) else { break };
+            let Some(version) = listed.first().and_then(|newest| newest.version()) else { break };
             let bytes = match store.get(&Part::State(version).key(&folder)).await {
                 Err(e) if e.code() == ErrorCode::NotFound => continue,
                 bytes => bytes?,
@@ -125,9 +125,9 @@ impl SavedState {
         let store = &self.store;
         let bytes = Bytes::from(self.state.encode_to_vec());
         let key = |version| Part::State(version).key(&self.folder);
-        let own = key(self.next);
-        if !store.put_if_absent(&own, bytes.clone()).await?
-            && store.get(&own).await.ok() != Some(bytes)
+        let next_key = key(self.next);
+        if !store.put_if_absent(&next_key, bytes.clone()).await?
+            && store.get(&next_key).await.ok() != Some(bytes)
         {
             return Ok(false);
         }
@@ -135,10 +135,10 @@ impl SavedState {
         if let Some(previous) = self.next.checked_sub(1) {
             match store.head(&key(previous)).await {
                 Err(e) if e.code() == ErrorCode::NotFound => {
-                    store.delete(&own).await?;
+                    store.delete(&next_key).await?;
                     return Ok(false);
                 }
-                found => drop(found?),
+                outcome => drop(outcome?),
             }
         }
         let outdated = self.next.checked_sub(2).map(key);

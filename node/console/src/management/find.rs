@@ -70,12 +70,12 @@ async fn names(cx: &Context, text: &str, failures: &mut Vec<String>) -> Result<(
     if cx.can(Action::RunQueries) {
         kinds.push(reports(cx).await?);
         if text.chars().count() >= MIN_LOOKUP_CHARS {
-            let found = Box::pin(lookup(cx, text, MAX_PER_KIND + 1)).await?;
-            *failures = found.failures;
-            for kind in found.kinds {
-                let hits = kind.into_iter().map(|found| Hit {
-                    alias: found.id,
-                    ..hit(found.icon, &found.name, &found.context, found.href)
+            let matches = Box::pin(lookup(cx, text, MAX_PER_KIND + 1)).await?;
+            *failures = matches.failures;
+            for kind in matches.kinds {
+                let hits = kind.into_iter().map(|matched| Hit {
+                    alias: matched.id,
+                    ..hit(matched.icon, &matched.name, &matched.context, matched.href)
                 });
                 kinds.push(hits.collect());
             }

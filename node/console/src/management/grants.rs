@@ -38,16 +38,16 @@ fn split(table: &pb::TableAccess) -> (&str, &str) {
 }
 
 fn holds(table: &pb::TableAccess, privilege: &str) -> bool {
-    table.own_privileges.iter().any(|own| own == privilege)
+    table.own_privileges.iter().any(|granted| granted == privilege)
 }
 
 async fn read(cx: &Context) -> Result<pb::UserAccess> {
     let request =
         pb::GetUserAccessRequest { tenant: cx.tenant(), user: cx.path("id").to_owned(), all: true };
-    let mut found = cx.admin().get_user_access(request).await?.into_inner();
-    found.tables.retain(|table| !matches!(split(table).0, "bronze" | "system"));
-    found.tables.sort_by_key(|table| split(table).0 != "metrics");
-    Ok(found)
+    let mut access = cx.admin().get_user_access(request).await?.into_inner();
+    access.tables.retain(|table| !matches!(split(table).0, "bronze" | "system"));
+    access.tables.sort_by_key(|table| split(table).0 != "metrics");
+    Ok(access)
 }
 
 fn row(cx: &Context, table: &pb::TableAccess, all_rules: &[pb::TableRules]) -> Row {
@@ -84,12 +84,12 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
 }
 
 async fn render(cx: Context, effects: Vec<String>) -> Result<Response> {
-    let found = read(&cx).await?;
-    let user = found.user.unwrap_or_default();
-    let has = |role| user.roles().any(|own| own == role);
+    let access = read(&cx).await?;
+    let user = access.user.unwrap_or_default();
+    let has = |role| user.roles().any(|assigned| assigned == role);
     let is_restricted =
         has(pb::Role::Viewer) && !has(pb::Role::Analyst) && !has(pb::Role::Engineer);
-    let schemas = found.tables.chunk_by(|a, b| split(a).0 == split(b).0);
+    let schemas = access.tables.chunk_by(|a, b| split(a).0 == split(b).0);
     let all_rules = rules::all_tables(&cx).await?;
     let schemas = schemas.map(|tables| {
         let rows = tables.iter().map(|table| row(&cx, table, &all_rules));
@@ -98,8 +98,8 @@ async fn render(cx: Context, effects: Vec<String>) -> Result<Response> {
     let page = Page::new("users", "Data access")
         .parent("Users", "/users")
         .parent(user.email.clone(), cx.in_tenant(&format!("/users/{}", user.id)));
-    let groups = found.groups;
-    let privileges = found.privileges;
+    let groups = access.groups;
+    let privileges = access.privileges;
     cx.render(
         page,
         &Grants {
@@ -115,11 +115,11 @@ async fn render(cx: Context, effects: Vec<String>) -> Result<Response> {
 }
 
 pub(super) async fn update(cx: Context, form: Form) -> Result<Response> {
-    let found = read(&cx).await?;
-    let user = found.user.unwrap_or_default();
+    let access = read(&cx).await?;
+    let user = access.user.unwrap_or_default();
     let to = quote::identifier(&user.email);
     let mut statements = Vec::new();
-    for table in &found.tables {
+    for table in &access.tables {
         let (schema, name) = split(table);
         let is_all = form.get("all") == schema;
         let schema = quote::identifier(schema);

@@ -38,7 +38,7 @@ pub(super) async fn form(cx: Context) -> Result<Response> {
     let request = pb::GetIdentityProviderRequest { tenant: cx.tenant() };
     let provider = match cx.admin().get_identity_provider(request).await {
         Err(status) if status.code() == tonic::Code::NotFound => pb::IdentityProvider::default(),
-        found => found?.into_inner(),
+        response => response?.into_inner(),
     };
     let are_roles_mapped = !provider.keep_roles
         && (!provider.mappings.is_empty() || !provider.default_roles.is_empty());

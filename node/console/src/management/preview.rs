@@ -25,8 +25,8 @@ pub(super) async fn end(cx: Context) -> Result<Response> {
         let id = session.token.id.clone();
         let tenant = session.user.tenant_id.clone();
         let request = pb::RevokeTokenRequest { tenant, id, ..Default::default() };
-        let own = session.backend.admin.with_token(session.cookies.get(SESSION));
-        own.admin().revoke_token(request).await?;
+        let user_client = session.backend.admin.with_token(session.cookies.get(SESSION));
+        user_client.admin().revoke_token(request).await?;
     }
     let mut response = cx.redirect(&cx.in_tenant("/users"), "The preview has ended.");
     session.cookies.remove(&mut response, PREVIEW);

@@ -205,8 +205,8 @@ impl<S: Send + Sync> FromRequestParts<S> for Context {
         let path = RawPathParams::from_request_parts(parts, state).await;
         let path = path.map_err(|e| Error::invalid(e.body_text()))?;
         let path = Params(path.iter().map(|(k, v)| (k.to_owned(), v.to_owned())).collect());
-        let found = parts.extensions.get::<Self>();
-        let found = found.ok_or_else(|| Error::internal("the route has no session"))?;
-        Ok(Self { session: Arc::clone(&found.session), path })
+        let context = parts.extensions.get::<Self>();
+        let context = context.ok_or_else(|| Error::internal("the route has no session"))?;
+        Ok(Self { session: Arc::clone(&context.session), path })
     }
 }

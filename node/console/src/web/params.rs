@@ -66,8 +66,8 @@ pub(crate) fn segment(text: &str) -> String {
 
 /// Appends the parameters that have a value to a path.
 pub(crate) fn url(path: &str, params: &[(&str, &str)]) -> String {
-    let given = params.iter().filter(|(_, value)| !value.is_empty());
-    let query: Vec<_> = given.map(|(k, v)| format!("{}={}", segment(k), segment(v))).collect();
+    let nonempty = params.iter().filter(|(_, value)| !value.is_empty());
+    let query: Vec<_> = nonempty.map(|(k, v)| format!("{}={}", segment(k), segment(v))).collect();
     if query.is_empty() {
         return path.to_owned();
     }

@@ -86,18 +86,18 @@ async fn dead_letters(
     entity: Option<&str>,
     limit: usize,
 ) -> Result<Vec<Vec<String>>, Error> {
-    let own = entity.map(|name| format!("AND (entity IS NULL OR entity = {})", literal(name)));
-    let own = own.unwrap_or_default();
+    let entity_filter = entity.map(|name| format!("AND (entity IS NULL OR entity = {})", literal(name)));
+    let entity_filter = entity_filter.unwrap_or_default();
     let query = |filter: &str| {
         format!(
             "SELECT location, detail, source_key FROM system.dead_letters WHERE \
-             ingestion_run_id = '{}' {own} {filter} ORDER BY address_offset LIMIT {limit}",
+             ingestion_run_id = '{}' {entity_filter} {filter} ORDER BY address_offset LIMIT {limit}",
             run.id
         )
     };
     let lost = match lake.host.query(&query("")).await {
         Err(e) if crate::is_lost(&e) => e,
-        found => return found,
+        outcome => return outcome,
     };
     // This skips the files of earlier runs. It relies on clocks, so the rows are counted.
     let since = format!("AND rejected_at >= to_timestamp_micros({})", run.started_at);
@@ -265,7 +265,7 @@ impl Job<'_> {
             let id = Box::pin(transaction.start_run(&connector, &plan.stream, &config)).await?;
             let show = |run: &Run| {
                 // A record counts once it is merged.
-                let settling: i64 = run.ledger.values().map(|own| own.residue().max(0)).sum();
+                let settling: i64 = run.ledger.values().map(|ledger| ledger.residue().max(0)).sum();
                 let done = earlier + run.counts.read.saturating_sub(settling as u64);
                 let waits = lake.services.catalog.view().wait_reason(run).ok().flatten();
                 let waits_for = waits.map(|reason| reason.why.text).unwrap_or_default();

@@ -74,19 +74,19 @@ impl<'a> Summary<'a> {
 
     pub fn add_run(&mut self, run: &Run) {
         // Another table may map the same stream.
-        let own = run.ledger.get(self.plan.target.entity.name()).or(run.ledger.values().next());
-        let outcomes = own.map(|own| own.outcomes).unwrap_or_default();
+        let ledger = run.ledger.get(self.plan.target.entity.name()).or(run.ledger.values().next());
+        let outcomes = ledger.map(|ledger| ledger.outcomes).unwrap_or_default();
         self.ingested += run.counts.read;
         self.unmapped += run.counts.unmapped;
         self.table.run = run.id.to_string();
         self.table.read += run.counts.read.saturating_sub(outcomes.deleted);
-        let incomplete = match own.filter(|_| !self.table.child_tables.is_empty()) {
-            Some(own) => run.counts.rejected.saturating_sub(own.checked.rejected),
+        let incomplete = match ledger.filter(|_| !self.table.child_tables.is_empty()) {
+            Some(ledger) => run.counts.rejected.saturating_sub(ledger.checked.rejected),
             None => 0,
         };
         self.incomplete += incomplete;
         self.table.rejected += run.counts.rejected - incomplete;
-        self.table.flagged += own.map_or(run.counts.flagged, |own| own.checked.flagged);
+        self.table.flagged += ledger.map_or(run.counts.flagged, |ledger| ledger.checked.flagged);
         self.add_outcomes(outcomes);
     }
 

@@ -31,8 +31,8 @@ fn add_reasons(summary: &mut Summary<'_>, letters: &RecordBatch, inputs: &[Input
         ["location", "detail", "source_key", "entity"].map(|name| letters[name].as_string::<i32>());
     let parent = summary.parent_entity();
     let all = locations.iter().zip(details).zip(keys).zip(entities);
-    let own = all.filter(|(_, entity)| parent.is_none() || entity.is_none() || *entity == parent);
-    for (((location, detail), key), _) in own.take(MAX_KEYS) {
+    let parent_letters = all.filter(|(_, entity)| parent.is_none() || entity.is_none() || *entity == parent);
+    for (((location, detail), key), _) in parent_letters.take(MAX_KEYS) {
         let [location, detail, key] = [location, detail, key].map(Option::unwrap_or_default);
         summary.add_reason(location, detail, key, inputs);
     }
@@ -111,7 +111,7 @@ impl Job<'_> {
                 }
                 client.charge(begun)?;
                 done += batch.records();
-                let incomplete: u64 = output.lists.iter().map(|own| own.counts.rejected).sum();
+                let incomplete: u64 = output.lists.iter().map(|list| list.counts.rejected).sum();
                 summary.incomplete += incomplete;
                 count_elements(&mut summary.table.children, &output);
                 summary.table.rejected += output.counts.rejected.saturating_sub(incomplete);

@@ -110,12 +110,12 @@ fn describe_copies(mut names: Vec<&str>) -> Option<Message> {
 }
 
 /// Returns the table that could read the files, before any value is rejected.
-pub(super) fn provisional(to: &Destination, found: &Examined) -> Result<Stored, Error> {
+pub(super) fn provisional(to: &Destination, examined: &Examined) -> Result<Stored, Error> {
     let Some(mut stored) = to.stored.clone() else {
-        return Stored::new(new_pack(&found.table, found.identity), &to.name, None);
+        return Stored::new(new_pack(&examined.table, examined.identity), &to.name, None);
     };
     // Planning reports why the files do not fit.
-    if let Ok(Some(files)) = extend_pack(&found.table, stored.files.clone(), true).map(|m| m.files)
+    if let Ok(Some(files)) = extend_pack(&examined.table, stored.files.clone(), true).map(|m| m.files)
     {
         stored.update(files)?;
     }
@@ -187,15 +187,15 @@ impl Job<'_> {
         self,
         group: &mut Group,
         to: &Destination,
-        found: &mut Examined,
+        examined: &mut Examined,
     ) -> Result<Selection, Error> {
         if group.inputs[0].file.path.is_none() {
             // The run lists the objects of a URL, and decides about them as for a folder.
             return Ok(Selection { inputs: group.inputs.clone(), ..Selection::default() });
         }
         name_inputs(&mut group.inputs)?;
-        let table = provisional(to, found)?;
-        let mut policy = self.policy(to, &table, found.identity);
+        let table = provisional(to, examined)?;
+        let mut policy = self.policy(to, &table, examined.identity);
         let is_listed = group.inputs.iter().any(|input| input.file.listed.is_some());
         let mut ledger = Arc::clone(&to.ledger);
         if self.options.replace && (is_listed || to.slice() != Some(Slice::Table)) {
@@ -209,7 +209,7 @@ impl Job<'_> {
         let is_compared = !policy.is_forced && policy.needs_survey(group.inputs.len());
         for indexes in members.iter_mut().filter(|indexes| is_compared && indexes.len() > 1) {
             let inputs: Vec<_> =
-                indexes.iter().map(|at| (&group.inputs[*at], found.records[*at])).collect();
+                indexes.iter().map(|at| (&group.inputs[*at], examined.records[*at])).collect();
             let Members { outdated, question } =
                 Box::pin(self.compare_members(policy, &pipeline, &inputs)).await?;
             if question.is_some() {
@@ -218,10 +218,10 @@ impl Job<'_> {
             let outdated: Vec<usize> = outdated.into_iter().map(|place| indexes[place]).collect();
             for at in &outdated {
                 let name = full_path(&group.inputs[*at]);
-                found
+                examined
                     .notices
                     .push(format!("skipped {}: its archive has a later export", name.display()));
-                selection.skipped += found.records[*at];
+                selection.skipped += examined.records[*at];
             }
             indexes.retain(|at| !outdated.contains(at));
         }
@@ -232,7 +232,7 @@ impl Job<'_> {
             let earlier = beginning(&ledger, input)?;
             beginnings.push(earlier);
             let mut file = Incoming {
-                records: indexes.iter().map(|at| found.records[*at]).sum(),
+                records: indexes.iter().map(|at| examined.records[*at]).sum(),
                 extends: earlier.map(|old| old.file.name.clone()),
                 ..incoming(input, policy.rule == Rule::Replace(Slice::Manifest))
             };
@@ -270,18 +270,18 @@ impl Job<'_> {
                 Outcome::Copy(_) if is_corrected(first) => {
                     let notice = format!("skipped {shown}: another file has replaced it")
                         .advise("; pass {} to load it again", [Step::Reload]);
-                    found.notices.push(self.client.text(notice));
+                    examined.notices.push(self.client.text(notice));
                 }
                 Outcome::Copy(_) => copies.push(shown),
                 Outcome::Outdated(later) => {
                     let notice = format!("skipped {shown}: {later} is a later export")
                         .advise("; to load it, pass it alone with {}", [Step::Reload]);
-                    found.notices.push(self.client.text(notice));
+                    examined.notices.push(self.client.text(notice));
                 }
                 Outcome::Incomplete(why) => {
                     let notice = format!("warning: skipped the export of {shown}: {why}")
                         .advise("; if it is complete, pass {}", [Step::Reload]);
-                    found.notices.push(self.client.text(notice));
+                    examined.notices.push(self.client.text(notice));
                 }
                 Outcome::Held(_) => {}
                 Outcome::Append | Outcome::Merge(_) | Outcome::Replace(_) => {
@@ -302,7 +302,7 @@ impl Job<'_> {
             );
             return Err(error.advise("; leave those out, or pass {}", [Step::Reload]));
         }
-        found.notices.extend(describe_copies(copies).map(|notice| self.client.text(notice)));
+        examined.notices.extend(describe_copies(copies).map(|notice| self.client.text(notice)));
         let successors = self.successors(to)?.filter(|_| policy.is_keyed && !policy.has_version);
         for (place, (file, indexes)) in files.iter().zip(&members).enumerate() {
             let Some(decided) = applied.get(&place) else {
@@ -317,7 +317,7 @@ impl Job<'_> {
                 Outcome::Merge(later) if !self.options.keep_order => yields_to = later.clone(),
                 Outcome::Replace(earlier) if decided.export.is_some() => replaced = earlier.clone(),
                 Outcome::Replace(earlier) => {
-                    let old = beginnings[place].filter(|_| found.identity != Identity::Record);
+                    let old = beginnings[place].filter(|_| examined.identity != Identity::Record);
                     match old.map(|old| self.continued_name(to, old)).transpose()?.flatten() {
                         Some(earlier) => name = earlier,
                         None => replaced = earlier.clone(),
@@ -326,7 +326,7 @@ impl Job<'_> {
                 // A file that is read again takes the place of its earlier reading.
                 Outcome::Append if policy.is_forced && first.corrected().is_none() => {
                     let is_other = |old: &&Delivered| {
-                        found.identity == Identity::Record
+                        examined.identity == Identity::Record
                             || old.file.name != first.listed_name()
                             || old.file.digest != digest(first)
                     };

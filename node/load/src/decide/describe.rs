@@ -14,7 +14,7 @@ use crate::host::Lake;
 const MAX_COMPARED: usize = 200;
 
 /// Describes the target table, with examples from the new records.
-pub(super) fn table(to: &Destination, target: &Stored, found: &Examined) -> LoadedTable {
+pub(super) fn table(to: &Destination, target: &Stored, examined: &Examined) -> LoadedTable {
     let key = target.key_columns();
     let version = target.entity.version().and_then(|(path, _)| target.column_at(path));
     let column = |def: &FieldDef| {
@@ -23,7 +23,7 @@ pub(super) fn table(to: &Destination, target: &Stored, found: &Examined) -> Load
             () if !key.is_empty() && version.is_some_and(|v| v.name == def.name) => "version",
             () => "",
         };
-        let field = target.field_of(def, &found.table).map(|(_, field)| field);
+        let field = target.field_of(def, &examined.table).map(|(_, field)| field);
         let format = field.filter(|_| def.kind != FieldType::Text).and_then(|f| f.format.clone());
         LoadedColumn {
             name: def.name.clone(),
@@ -49,7 +49,7 @@ pub(super) fn table(to: &Destination, target: &Stored, found: &Examined) -> Load
         identity: identity.to_owned(),
         columns: target.entity.fields().iter().map(column).collect(),
         key,
-        notices: found.notices.clone(),
+        notices: examined.notices.clone(),
         ..LoadedTable::default()
     }
 }
@@ -66,7 +66,7 @@ pub(super) fn similar_table(lake: &Lake, names: &[String], suffix: &str) -> Resu
         let to = match Destination::find(lake, &table.name, true) {
             // The table does not accept files.
             Err(e) if e.code == ErrorCode::InvalidArgument => continue,
-            found => found?,
+            outcome => outcome?,
         };
         let Some(stored) = to.stored.as_ref().filter(|_| to.check_source(None).is_ok()) else {
             continue;

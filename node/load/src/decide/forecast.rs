@@ -65,32 +65,32 @@ impl Job<'_> {
         let hints = options::formats(self.options)?;
         let scan = scan_beginning(group, &batches, hints, load, self.client)?;
         let silent = LoadOptions { interactive: false, ..self.options.clone() };
-        let mut found = conclude(self.client, group, &silent, load, scan).await?;
+        let mut examined = conclude(self.client, group, &silent, load, scan).await?;
         // A notice can quote counts and values from the whole file.
-        if found.table.records == 0 || !found.notices.is_empty() {
+        if examined.table.records == 0 || !examined.notices.is_empty() {
             return Ok(None);
         }
-        let Some(forecast) = self.forecast(to, &found, &batches)? else { return Ok(None) };
+        let Some(forecast) = self.forecast(to, &examined, &batches)? else { return Ok(None) };
         let read: usize = batches.iter().map(|batch| batch.payload.size()).sum();
         // Each record is followed by a line break.
-        let record_bytes = read as f64 / found.table.records as f64 + 1.0;
-        found.records = vec![(file_bytes as f64 / record_bytes) as u64];
-        Ok(Some(Examined { forecast: Some(forecast), ..found }))
+        let record_bytes = read as f64 / examined.table.records as f64 + 1.0;
+        examined.records = vec![(file_bytes as f64 / record_bytes) as u64];
+        Ok(Some(Examined { forecast: Some(forecast), ..examined }))
     }
 
     /// Validates the beginning as the run will.
     fn forecast(
         self,
         to: &Destination,
-        found: &Examined,
+        examined: &Examined,
         batches: &[RawBatch],
     ) -> Result<Option<Forecast>, Error> {
         let begun = Instant::now();
-        let table = provisional(to, found)?;
+        let table = provisional(to, examined)?;
         let pipeline = to.pipeline(self.lake, &table, stream(&table.entity, None), 1)?;
         let validate = |batch: &RawBatch| pipeline.normalise(batch, ShardId(0), 0, 0);
         let outputs = batches.iter().map(validate).collect::<Result<Vec<_>, _>>()?;
         self.client.charge(begun)?;
-        Ok(Forecast::of(&found.table, &outputs))
+        Ok(Forecast::of(&examined.table, &outputs))
     }
 }

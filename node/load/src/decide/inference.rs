@@ -44,8 +44,8 @@ pub(super) async fn examine(
     options: &LoadOptions,
     load: Load<'_>,
 ) -> Result<Examined, Error> {
-    let found = scan(group, options::formats(options)?, load, client).await?;
-    conclude(client, group, options, load, found).await
+    let scanned = scan(group, options::formats(options)?, load, client).await?;
+    conclude(client, group, options, load, scanned).await
 }
 
 /// Infers a group's table and key from its scan.
@@ -139,14 +139,14 @@ pub async fn infer(
     let mut tables = Vec::new();
     for group in &groups {
         let load = Load { choice: &choice, stored: None, replaces: false };
-        let mut found = examine(&client, group, options, load).await?;
-        notices.extend(ambiguity_messages(&client, &found.table));
-        notices.extend(found.notices);
-        notices.extend(found.table.guessed_key().filter(|_| choice == Choice::Automatic));
+        let mut examined = examine(&client, group, options, load).await?;
+        notices.extend(ambiguity_messages(&client, &examined.table));
+        notices.extend(examined.notices);
+        notices.extend(examined.table.guessed_key().filter(|_| choice == Choice::Automatic));
         if let Some(sheet) = group.sheet() {
-            sheet.clone_into(&mut found.table.stream);
+            sheet.clone_into(&mut examined.table.stream);
         }
-        tables.push(found.table);
+        tables.push(examined.table);
     }
     let mut taken = tables.iter().map(|table| table.name.clone()).collect();
     let mut nesting = Nesting::new(source_pack(&first.name, &tables, &[])?, &mut taken, false);

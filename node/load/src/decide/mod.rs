@@ -258,23 +258,23 @@ impl Job<'_> {
         let basis = stored.as_ref().filter(|old| !(infers && self.starts_over(&group, &to, old)));
         let load = Load { choice: &choice, stored: basis, replaces: options.replace };
         self.upload_early(&group, &to)?;
-        let mut found = match Box::pin(self.examine_beginning(&group, &to, load)).await? {
-            Some(found) => found,
+        let mut examined = match Box::pin(self.examine_beginning(&group, &to, load)).await? {
+            Some(examined) => examined,
             None => Box::pin(examine(client, &group, options, load)).await?,
         };
-        if !found.table.ambiguities.is_empty() {
-            return Err(invalid(ambiguity_messages(client, &found.table).join("; ")));
+        if !examined.table.ambiguities.is_empty() {
+            return Err(invalid(ambiguity_messages(client, &examined.table).join("; ")));
         }
-        if found.identity == Identity::Appended && infers {
+        if examined.identity == Identity::Appended && infers {
             // The version, which prevented this, is removed.
-            found.identity = Identity::Position;
+            examined.identity = Identity::Position;
         }
-        if found.identity == Identity::Guessed && stored.is_none() && to.has_partial_slice() {
-            found.identity = Identity::Position;
-            found.table.key.clear();
-            found.table.version = None;
+        if examined.identity == Identity::Guessed && stored.is_none() && to.has_partial_slice() {
+            examined.identity = Identity::Position;
+            examined.table.key.clear();
+            examined.table.version = None;
         }
-        let identity = found.identity;
+        let identity = examined.identity;
         let keeps_key =
             basis.is_some_and(|old| old.identity == identity || !options.key.is_empty());
         // Row keys have only the name of an object, so its new version would overwrite the old.
@@ -284,15 +284,15 @@ impl Job<'_> {
             let error = invalid(format!("cannot append from a URL to {}", group.name));
             return Err(error.advise("; first run `{}`", [Step::RemoveKey.on(&group.name)]));
         }
-        found.notices.extend(respelled.into_iter().flatten());
+        examined.notices.extend(respelled.into_iter().flatten());
         let Selection { mut inputs, skipped, replaced, question } =
-            Box::pin(self.select(&mut group, &to, &mut found)).await?;
+            Box::pin(self.select(&mut group, &to, &mut examined)).await?;
         if let Some(choice) = question {
             return Ok(Planned::Held { choice, is_keyed: identity.is_keyed() });
         }
         // Skipping every file must not empty the table.
         let replaces = replaces && !inputs.is_empty();
-        let records = found.records.iter().sum::<u64>() - skipped;
+        let records = examined.records.iter().sum::<u64>() - skipped;
         let may_repeat = identity == Identity::Position
             && !replaces
             && to.slice().is_none()
@@ -310,18 +310,18 @@ impl Job<'_> {
         }
         let strays = match inputs.is_empty() {
             true => types::Strays::default(),
-            false => Box::pin(self.strays(&to, stored.as_mut(), &mut found, replaces)).await?,
+            false => Box::pin(self.strays(&to, stored.as_mut(), &mut examined, replaces)).await?,
         };
         let mut target = match stored {
-            None => to.bind(lake, new_pack(&found.table, identity))?,
+            None => to.bind(lake, new_pack(&examined.table, identity))?,
             Some(stored) if inputs.is_empty() => stored,
             Some(mut stored) if infers => {
                 *is_revised = true;
                 stored.declare_types(&to.retyped_columns(lake)?)?;
                 let columns =
-                    Box::pin(self.kept_columns(&to, &stored, &found.table, &strays)).await?;
-                found.notices.extend(stored.infer_again(
-                    &found.table,
+                    Box::pin(self.kept_columns(&to, &stored, &examined.table, &strays)).await?;
+                examined.notices.extend(stored.infer_again(
+                    &examined.table,
                     identity,
                     keeps_key,
                     &columns,
@@ -330,38 +330,38 @@ impl Job<'_> {
             }
             Some(mut stored) => {
                 let is_explicit = !options.name.is_empty() || replaces;
-                let merged = extend_pack(&found.table, stored.files.clone(), is_explicit)?;
-                found.notices.extend(merged.remarks);
+                let merged = extend_pack(&examined.table, stored.files.clone(), is_explicit)?;
+                examined.notices.extend(merged.remarks);
                 merged.files.map(|files| stored.update(files)).transpose()?;
                 stored
             }
         };
-        found.notices.extend(respell(&mut target, &group)?);
-        strays.reject_in(&mut target, &found.table)?;
+        examined.notices.extend(respell(&mut target, &group)?);
+        strays.reject_in(&mut target, &examined.table)?;
         if let Choice::Key(columns) = &choice
             && target.declare_key(columns)?
             && !replaces
         {
-            found.notices.push(client.text(rekeyed()));
+            examined.notices.push(client.text(rekeyed()));
         }
         target.identity = identity;
-        found.notices.extend(Box::pin(self.type_key(&to, &mut target, replaces)).await?);
+        examined.notices.extend(Box::pin(self.type_key(&to, &mut target, replaces)).await?);
         if identity == Identity::Position && (infers && replaces || to.table.is_none()) {
             target.clear_missing_columns()?;
         }
-        found.notices.extend(Box::pin(self.nest(&group, &to, &mut target)).await?);
+        examined.notices.extend(Box::pin(self.nest(&group, &to, &mut target)).await?);
         let mut untyped = None;
         if revises && !replaces && !inputs.is_empty() {
-            untyped = Box::pin(self.type_empty_columns(&to, &mut target, &found.table)).await?;
+            untyped = Box::pin(self.type_empty_columns(&to, &mut target, &examined.table)).await?;
             *is_revised = untyped.is_some();
         }
         if !inputs.is_empty() {
-            let notices = Box::pin(self.check_values(&to, &target, &found.table, replaces)).await?;
-            found.notices.extend(notices);
+            let notices = Box::pin(self.check_values(&to, &target, &examined.table, replaces)).await?;
+            examined.notices.extend(notices);
         }
         let type_changes =
-            strays.changes(to.stored.as_ref().filter(|_| !to.is_blank), &target, &found.table);
-        let mut summary = describe::table(&to, &target, &found);
+            strays.changes(to.stored.as_ref().filter(|_| !to.is_blank), &target, &examined.table);
+        let mut summary = describe::table(&to, &target, &examined);
         nested::describe(&to, &target, &mut summary)?;
         let has_slices = to.has_partial_slice() && !inputs.is_empty();
         let mut plan = Plan {
@@ -370,8 +370,8 @@ impl Job<'_> {
             summary: LoadedTable { type_changes, read: skipped, unchanged: skipped, ..summary },
             stream: stream(&target.entity, group.sheet()).to_owned(),
             records,
-            is_ordered: found.is_ordered(),
-            forecast: found.forecast,
+            is_ordered: examined.is_ordered(),
+            forecast: examined.forecast,
             to,
             target,
             inputs,

@@ -67,8 +67,8 @@ pub(super) fn describe(
 ) -> Result<(), Error> {
     out.records_path = to.records_path.clone().unwrap_or_default();
     let pack = parse(&target.files)?;
-    let children = pack.entities().iter().filter(|own| own.list().is_some());
-    let children = children.filter(|own| own.root().name() == target.entity.name());
+    let children = pack.entities().iter().filter(|entity| entity.list().is_some());
+    let children = children.filter(|child| child.root().name() == target.entity.name());
     let column = |def: &FieldDef| LoadedColumn {
         name: def.name.clone(),
         data_type: def.kind.to_string(),

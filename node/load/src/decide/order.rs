@@ -16,12 +16,12 @@ impl Job<'_> {
         }
         let paths: Vec<_> = group.inputs.iter().map(full_path).collect();
         let top =
-            paths[0].ancestors().skip(1).find(|dir| paths.iter().all(|own| own.starts_with(dir)));
+            paths[0].ancestors().skip(1).find(|dir| paths.iter().all(|path| path.starts_with(dir)));
         let names: Vec<String> = paths
             .iter()
-            .map(|own| match top.and_then(|top| own.strip_prefix(top).ok()) {
+            .map(|path| match top.and_then(|top| path.strip_prefix(top).ok()) {
                 Some(inner) => inner.to_string_lossy().into_owned(),
-                None => file_name(own),
+                None => file_name(path),
             })
             .collect();
         let listed = names.iter().zip(&group.inputs);

@@ -124,7 +124,7 @@ impl Job<'_> {
         let job = Job { options: &options, ..self };
         let mut plan = match Box::pin(job.plan(group, to)).await? {
             Planned::Ready(plan) => plan,
-            held => return Ok(held),
+            unready => return Ok(unready),
         };
         self.check_columns(&plan.to, &plan.inputs)?;
         if let Some(Chosen::Column(name)) = &plan.to.rule

@@ -117,12 +117,12 @@ impl Job<'_> {
         self,
         to: &Destination,
         mut stored: Option<&mut Stored>,
-        found: &mut Examined,
+        examined: &mut Examined,
         replaces: bool,
     ) -> Result<Strays, Error> {
-        let readers = readers(stored.as_deref(), &found.table);
+        let readers = readers(stored.as_deref(), &examined.table);
         let mut strays = Strays::default();
-        for (at, (field, def)) in found.table.fields.iter_mut().zip(readers).enumerate() {
+        for (at, (field, def)) in examined.table.fields.iter_mut().zip(readers).enumerate() {
             let values = stray_values(field, def.as_ref(), replaces);
             let is_fixed = def.as_ref().is_some_and(|def| def.origin == TypeOrigin::Fixed);
             if values.is_empty() || is_fixed && !self.options.reject_invalid {
@@ -150,7 +150,7 @@ impl Job<'_> {
                 }
                 stored.reject_invalid(&def.name)?;
             }
-            found.notices.push(format!("column {} rejects invalid values from now on", field.name));
+            examined.notices.push(format!("column {} rejects invalid values from now on", field.name));
             *field = rest;
             strays.rejected.push(at);
         }
@@ -178,20 +178,20 @@ impl Job<'_> {
         self,
         to: &Destination,
         stored: &Stored,
-        found: &Table,
+        inferred: &Table,
         strays: &Strays,
     ) -> Result<Columns, Error> {
-        let readers = readers(Some(stored), found);
+        let readers = readers(Some(stored), inferred);
         if to.is_blank || readers.iter().all(Option::is_none) {
             return Ok(Columns::Discarded);
         }
-        let texts = stored.typed_texts(found);
+        let texts = stored.typed_texts(inferred);
         let mut restored = HashMap::new();
         if texts.is_empty() {
             return Ok(Columns::Kept(restored));
         }
         let earlier = to.earlier_types(self.lake)?;
-        for (at, (field, def)) in found.fields.iter().zip(readers).enumerate() {
+        for (at, (field, def)) in inferred.fields.iter().zip(readers).enumerate() {
             let is_chosen = strays.rejected.contains(&at);
             let def = def.filter(|def| texts.contains(&def.name));
             let Some(def) = def else { continue };
@@ -221,7 +221,7 @@ impl Job<'_> {
             let values = match to.check(self.lake, &query).await {
                 // Text keeps every value.
                 Err(e) if crate::is_lost(&e) => return Ok(None),
-                found => found?.concat(),
+                rows => rows?.concat(),
             };
             if !values.is_empty() {
                 return Ok(field.type_behind_placeholders(&values));
@@ -236,11 +236,11 @@ impl Job<'_> {
         self,
         to: &Destination,
         target: &mut Stored,
-        found: &Table,
+        inferred: &Table,
     ) -> Result<Option<Files>, Error> {
         let (Some(table), Some(stored)) = (&to.table, &to.stored) else { return Ok(None) };
         // The types of a table without rows were not inferred from its records.
-        let typed = if table.rows > 0 { stored.typed_texts(found) } else { Vec::new() };
+        let typed = if table.rows > 0 { stored.typed_texts(inferred) } else { Vec::new() };
         let mut empty = Vec::new();
         for column in typed {
             let query =
@@ -254,7 +254,7 @@ impl Job<'_> {
         let mut retyped = stored.clone();
         let selected = |column: &String| empty.contains(column);
         // A rule or an index may need text.
-        if empty.is_empty() || retyped.infer_types(found, selected).is_err() {
+        if empty.is_empty() || retyped.infer_types(inferred, selected).is_err() {
             return Ok(None);
         }
         let old = Arc::new(parse(&stored.files)?);
@@ -263,7 +263,7 @@ impl Job<'_> {
             return Ok(None);
         }
         let untyped = target.files.clone();
-        target.infer_types(found, selected)?;
+        target.infer_types(inferred, selected)?;
         Ok(Some(untyped))
     }
 

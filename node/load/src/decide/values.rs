@@ -15,9 +15,9 @@ use crate::destination::{Destination, parse};
 use crate::invalid;
 
 /// Warns of the values that a column with a fixed type stores as null.
-fn misfits(target: &Stored, found: &Table, def: &FieldDef) -> Option<String> {
+fn misfits(target: &Stored, inferred: &Table, def: &FieldDef) -> Option<String> {
     let is_fixed = def.origin == TypeOrigin::Fixed && def.on_error != OnError::Reject;
-    let (_, field) = is_fixed.then(|| target.field_of(def, found))??;
+    let (_, field) = is_fixed.then(|| target.field_of(def, inferred))??;
     let values: Vec<String> = field.misfits(def).into_iter().map(|(text, _)| text).collect();
     let outcome = if def.on_error == OnError::Round { "rounded or null" } else { "null" };
     (!values.is_empty()).then(|| {
@@ -65,7 +65,7 @@ impl Job<'_> {
         self,
         to: &Destination,
         target: &Stored,
-        found: &Table,
+        inferred: &Table,
         replaces: bool,
     ) -> Result<Vec<String>, Error> {
         let (Some(table), Some(old)) = (&to.table, &to.stored) else { return Ok(Vec::new()) };
@@ -80,9 +80,9 @@ impl Job<'_> {
         }
         let columns = target.entity.fields().iter();
         let mut notices: Vec<String> =
-            columns.filter_map(|def| misfits(target, found, def)).collect();
+            columns.filter_map(|def| misfits(target, inferred, def)).collect();
         if replaces && table.rows > 0 {
-            let names: Vec<String> = found.fields.iter().map(|field| field.from.clone()).collect();
+            let names: Vec<String> = inferred.fields.iter().map(|field| field.from.clone()).collect();
             notices.extend(self.check_emptied(to, target, target.lacking(&names)).await?);
         }
         Ok(notices)

@@ -152,13 +152,13 @@ impl Group {
         let (notices, paths) = start
             .read_with_paths(|batch| {
                 is_json = batch.format == lakewright_connector::PayloadFormat::Json;
-                is_export = batch.arrivals.iter().any(|own| own.file.export.is_some());
+                is_export = batch.arrivals.iter().any(|arrival| arrival.file.export.is_some());
                 inference.take_with(&batch, |_, _, _| {});
                 Ok(inference.is_empty())
             })
             .await?;
         if inference.is_empty() {
-            let is_whole = notices.iter().all(|own| own.kind == CONTENT_SKIPPED);
+            let is_whole = notices.iter().all(|notice| notice.kind == CONTENT_SKIPPED);
             let read = paths.read.as_deref().or(input.config["records_path"].as_str());
             let is_page = is_whole && read.is_some() && read == input.records_path.as_deref();
             let mut advice = Vec::new();
@@ -208,9 +208,9 @@ impl Group {
             let mut first_line = input.clone();
             first_line.config["header"] = Value::from("1");
             let Ok(mut group) = Box::pin(Self::of(first_line)).await else { continue };
-            let found = group.inputs.remove(0);
-            if stored.known_names(&found.columns) > detected.max(found.columns.len() / 2) {
-                *input = found;
+            let with_header = group.inputs.remove(0);
+            if stored.known_names(&with_header.columns) > detected.max(with_header.columns.len() / 2) {
+                *input = with_header;
             }
         }
     }
@@ -258,9 +258,9 @@ impl Group {
         let files = uploads.iter().flatten().filter_map(|name| Some(name.split_once('-')?.1));
         let related = files.filter(|file| table_name(file) == short);
         let names: HashSet<String> = related.map(|file| name_of(Path::new(file))).collect();
-        let own: HashSet<String> =
+        let input_names: HashSet<String> =
             self.inputs.iter().map(|input| name_of(Path::new(input.shown()))).collect();
-        Ok(!names.is_empty() && names.is_subset(&own))
+        Ok(!names.is_empty() && names.is_subset(&input_names))
     }
 
     /// Returns whether another group holds more rows of the same table.
@@ -289,11 +289,11 @@ impl Group {
 
     /// Returns whether both are periods of one report or dated series, whose columns can be renamed.
     fn is_continued_by(&self, other: &Self) -> bool {
-        let own = &self.inputs[0];
+        let first = &self.inputs[0];
         let next = &other.inputs[0];
         let is_dated = |input: &Input| is_stamped(&crate::find::file_name(&full_path(input)));
-        let is_series = own.file.listed.is_some() && next.file.listed.is_some()
-            || self.folder == other.folder && is_dated(own) && is_dated(next);
+        let is_series = first.file.listed.is_some() && next.file.listed.is_some()
+            || self.folder == other.folder && is_dated(first) && is_dated(next);
         let shared = self.columns.intersection(&other.columns).count();
         is_series && shared > 1 && 2 * shared >= other.columns.len()
     }
@@ -307,9 +307,9 @@ async fn tables_of(
     skipped: &mut Vec<String>,
 ) -> Result<Vec<Group>, Error> {
     let mut sheets = Vec::new();
-    let mut found = Vec::new();
+    let mut groups = Vec::new();
     for list in lists {
-        found.push(Group::of(list).await?);
+        groups.push(Group::of(list).await?);
     }
     if is_workbook(&full_path(&input).to_string_lossy()) {
         let mut book = input.clone();
@@ -326,7 +326,7 @@ async fn tables_of(
             let title = format!("skipped sheet {} of {}", sheet.config["sheet"], sheet.shown());
             match Group::of(sheet).await {
                 Ok(group) if group.columns.len() > 1 => {
-                    found.push(Group { is_one_of_several: true, ..group })
+                    groups.push(Group { is_one_of_several: true, ..group })
                 }
                 Ok(_) => skipped.push(format!("{title}: it has only one column")),
                 Err(e) if e.is(DAMAGED_FILE) => return Err(e),
@@ -334,12 +334,12 @@ async fn tables_of(
             }
         }
     }
-    match found.as_mut_slice() {
-        [] => found = vec![Group::of(input).await?],
+    match groups.as_mut_slice() {
+        [] => groups = vec![Group::of(input).await?],
         [only] => only.is_one_of_several = false,
         _ => {}
     }
-    Ok(found)
+    Ok(groups)
 }
 
 /// Gives each group a name of its own.
@@ -352,16 +352,16 @@ fn name_tables(groups: &mut [Group], chosen: Option<&str>) {
         if first.member.is_some() && files.iter().filter(|f| **f == first.file.path).count() == 1 {
             group.name = name_of(Path::new(first.shown()));
         }
-        let own = chosen.unwrap_or(&group.name);
+        let base_name = chosen.unwrap_or(&group.name);
         group.name = match (group.list(), group.sheet()) {
-            (Some(path), _) => table_of_list(own, path),
-            (_, Some(sheet)) if sheet != own => {
-                stream_table_name(&format!("{own}_{}", table_name(sheet)))
+            (Some(path), _) => table_of_list(base_name, path),
+            (_, Some(sheet)) if sheet != base_name => {
+                stream_table_name(&format!("{base_name}_{}", table_name(sheet)))
             }
             (_, None) if chosen.is_some() && at > 0 => {
-                stream_table_name(&format!("{own}_{}", group.name))
+                stream_table_name(&format!("{base_name}_{}", group.name))
             }
-            _ => own.to_owned(),
+            _ => base_name.to_owned(),
         };
     }
     let places: Vec<_> = groups.iter().map(|g| (g.name.clone(), g.folder.clone())).collect();
@@ -426,7 +426,7 @@ async fn is_empty(input: &Input) -> bool {
         Ok(records == 0)
     };
     let notices = input.read(take).await;
-    records == 0 && notices.is_ok_and(|all| all.iter().all(|own| own.kind == CONTENT_SKIPPED))
+    records == 0 && notices.is_ok_and(|all| all.iter().all(|notice| notice.kind == CONTENT_SKIPPED))
 }
 
 /// Groups the inputs by table. Fails if one is damaged, or if the load replaces tables and a skipped
@@ -455,9 +455,9 @@ pub(crate) async fn find(
         let path = full_path(&input);
         let is_listed = input.file.listed.is_some();
         let is_part = !is_remote && may_be_empty(&input, recorded.slice, options);
-        let found = Box::pin(tables_of(client, input.clone(), lists, &mut skipped)).await;
+        let tables = Box::pin(tables_of(client, input.clone(), lists, &mut skipped)).await;
         // An export may have empty parts, but no unreadable ones.
-        let is_empty_part = match &found {
+        let is_empty_part = match &tables {
             Err(e) if is_listed => e.code == ErrorCode::NotFound,
             Err(_) => is_part && Box::pin(is_empty(&input)).await,
             Ok(_) => false,
@@ -466,7 +466,7 @@ pub(crate) async fn find(
             empty_parts.push((name, input));
             continue;
         }
-        let found = match found {
+        let tables = match tables {
             Err(e)
                 if e.code == ErrorCode::NotFound && !options.replace && !recorded.is_replaced =>
             {
@@ -479,9 +479,9 @@ pub(crate) async fn find(
                 skipped.push(e.message);
                 continue;
             }
-            found => found?,
+            tables => tables?,
         };
-        for new in found {
+        for new in tables {
             match groups.iter_mut().find(|group| group.accepts(&new, !options.name.is_empty())) {
                 Some(group) => {
                     group.columns.extend(new.columns);

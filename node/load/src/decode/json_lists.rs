@@ -80,10 +80,10 @@ impl Recorded {
             return Err(error.advise("; name one with {}", [lakewright_proto::Step::ChooseRecords]));
         }
         let of_list = |path: &String| {
-            let mut own = input.clone();
-            own.config["records_path"] = Value::from(path.as_str());
-            own.config["skip_lists"] = json!(lists);
-            own
+            let mut list_input = input.clone();
+            list_input.config["records_path"] = Value::from(path.as_str());
+            list_input.config["skip_lists"] = json!(lists);
+            list_input
         };
         Ok(lists.iter().map(of_list).collect())
     }

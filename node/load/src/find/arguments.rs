@@ -64,7 +64,7 @@ pub(crate) fn is_unlisted(path: &Path) -> bool {
 }
 
 fn is_one_of(name: Option<&std::ffi::OsStr>, names: &[&str]) -> bool {
-    name.is_some_and(|own| names.iter().any(|name| own.eq_ignore_ascii_case(name)))
+    name.is_some_and(|actual| names.iter().any(|name| actual.eq_ignore_ascii_case(name)))
 }
 
 /// A file without an extension is data if it is numbered, like `part-0000` but not `Makefile`.
@@ -146,10 +146,10 @@ fn split(
     others.retain(|file| !is_omitted(file));
     others.retain(|file| {
         // A folder such as `_static` is reported only if it has data.
-        let mut own = Vec::new();
+        let mut skip_notices = Vec::new();
         let mut parts = file.ancestors().take_while(|part| *part != dir);
-        let is_kept = parts.all(|part| may_hold_data(part, &mut own));
-        notices.extend(own.into_iter().filter(|_| is_data(file)));
+        let is_kept = parts.all(|part| may_hold_data(part, &mut skip_notices));
+        notices.extend(skip_notices.into_iter().filter(|_| is_data(file)));
         is_kept
     });
     notices.dedup();
@@ -304,29 +304,29 @@ impl Found {
 /// # Errors
 /// Fails if a path cannot be listed, or if there are arguments but no files.
 pub fn find(inputs: &[String], wanted: Documents) -> Result<Found, Error> {
-    let mut found = Found::default();
+    let mut discovered = Found::default();
     let mut rest = Vec::new();
     let mut seen = HashSet::new();
     for input in inputs {
         match wanted {
             Documents::None => rest.push(input.clone()),
-            _ => found.add_documents(input, wanted, &mut rest)?,
+            _ => discovered.add_documents(input, wanted, &mut rest)?,
         }
     }
     // A shell expands `*` in byte order. Any other order of the arguments is deliberate.
-    found.keep_order = !rest.is_sorted();
+    discovered.keep_order = !rest.is_sorted();
     for name in rest {
         if name.contains("://") {
-            found.add(LoadFile { name, is_url: true, ..LoadFile::default() }, None);
+            discovered.add(LoadFile { name, is_url: true, ..LoadFile::default() }, None);
         } else if name == "-" {
-            found.add_standard_input()?;
+            discovered.add_standard_input()?;
         } else {
-            found.add_data(Path::new(&name), &mut seen)?;
+            discovered.add_data(Path::new(&name), &mut seen)?;
         }
     }
-    if found.files.is_empty() && !inputs.is_empty() {
+    if discovered.files.is_empty() && !inputs.is_empty() {
         let empty = || format!("no records found in {}", inputs.join(", "));
-        return Err(invalid(found.unreadable.pop().unwrap_or_else(empty)));
+        return Err(invalid(discovered.unreadable.pop().unwrap_or_else(empty)));
     }
-    Ok(found)
+    Ok(discovered)
 }

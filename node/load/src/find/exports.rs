@@ -32,7 +32,7 @@ pub(crate) fn select(files: &mut Vec<LocalFile>) -> Vec<String> {
     let mut manifests = Manifests::default();
     for file in files.iter() {
         match manifest(file) {
-            Some(own) => manifests.add(Arc::new(own), file.origin.modified_us),
+            Some(parsed) => manifests.add(Arc::new(parsed), file.origin.modified_us),
             None if Manifest::is_named(&file.origin.path) => {
                 manifests.add_invalid(&file.origin.path)
             }
@@ -49,7 +49,7 @@ pub(crate) fn select(files: &mut Vec<LocalFile>) -> Vec<String> {
     }
     let orphan = manifests.orphan(parts.iter());
     let orphan =
-        orphan.map(|own| format!("warning: skipped {}: its period has no manifest", own.name));
+        orphan.map(|part| format!("warning: skipped {}: its period has no manifest", part.name));
     let mut warnings = Vec::from_iter(orphan);
     let mut current = HashMap::new();
     warnings.extend(manifests.faults().map(|fault| format!("warning: {fault}")));

@@ -48,13 +48,13 @@ impl Spool {
 
     /// Creates a file with the last component of `name`, from which readers infer its format.
     pub fn create(&self, name: &str) -> Result<(PathBuf, File), Error> {
-        let own = file_name(Path::new(name));
-        if own.is_empty() || own.contains('\0') {
+        let base_name = file_name(Path::new(name));
+        if base_name.is_empty() || base_name.contains('\0') {
             return Err(invalid(format!("invalid file name {name:?}")));
         }
         let folder = self.0.join(Uuid::new_v4().simple().to_string());
         DirBuilder::new().recursive(true).mode(0o700).create(&folder).map_err(write_error)?;
-        let path = folder.join(own);
+        let path = folder.join(base_name);
         let file = File::create_new(&path).map_err(write_error)?;
         Ok((path, file))
     }

@@ -57,7 +57,7 @@ impl Job<'_> {
     /// Fails if the next export of a folder would replace a rule by that of its mode.
     fn require_no_other_mode(self, to: &Destination, rule: Rule) -> Result<(), Error> {
         let sources = to.sources(self.lake)?;
-        match sources.iter().find(|source| declared_rule(source).is_some_and(|own| own != rule)) {
+        match sources.iter().find(|source| declared_rule(source).is_some_and(|declared| declared != rule)) {
             None => Ok(()),
             Some(source) => Err(invalid(format!(
                 "the mode of connector {} sets the rule of {}; first remove `mode` from its settings",

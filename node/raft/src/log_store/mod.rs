@@ -219,7 +219,7 @@ impl LogStore {
         }
         let waiting = snapshots.wait_for(|durable| covered(durable.newest));
         let durable =
-            tokio::time::timeout(INSTALL_WAIT, waiting).await.is_ok_and(|found| found.is_ok());
+            tokio::time::timeout(INSTALL_WAIT, waiting).await.is_ok_and(|waited| waited.is_ok());
         if !durable {
             return Err(io::Error::other(format!(
                 "no durable snapshot covers entry {}; the log is kept",
@@ -234,18 +234,18 @@ impl LogStore {
 fn claim(log: &mut RaftLog<LogTypes>, node_id: u64, dir: &Path) -> io::Result<()> {
     let marker = format!("lakewright-raft-log v1 node {node_id}");
     match &log.log_state().user_data {
-        Some(found) if *found == marker => Ok(()),
+        Some(stored_marker) if *stored_marker == marker => Ok(()),
         None if log.log_state().last().is_none() && log.log_state().vote().is_none() => {
             log.save_user_data(Some(marker))?;
             Ok(())
         }
-        found => Err(io::Error::new(
+        stored_marker => Err(io::Error::new(
             io::ErrorKind::InvalidData,
             format!(
                 "{} contains '{}' instead of '{marker}', so it belongs to another node or \
                  version; check node.id and the data directory",
                 dir.display(),
-                found.as_deref().unwrap_or("an unmarked log")
+                stored_marker.as_deref().unwrap_or("an unmarked log")
             ),
         )),
     }

@@ -23,8 +23,8 @@ impl LogStore {
         let log = self.log.lock();
         let mut entries = Vec::new();
         let mut bytes = 0;
-        for found in log.read(from, to.max(from)) {
-            let (id, DiskPayload(payload)) = found?;
+        for record in log.read(from, to.max(from)) {
+            let (id, DiskPayload(payload)) = record?;
             entries.push(Entry {
                 log_id: LogId::from(&id),
                 payload: codec::decode_payload(&payload)?,

@@ -226,10 +226,10 @@ proptest! {
             std::fs::write(killed.path().join(file.file_name().unwrap()), &bytes).unwrap();
 
             let mut again = open(killed.path(), options).unwrap();
-            let found = entries(&mut again).await;
-            assert!(found.len() as u64 > acked, "{} of {} acknowledged entries", found.len(), acked + 1);
-            assert_eq!(found, (0..found.len() as u64).map(entry).collect::<Vec<_>>());
-            let next = found.len() as u64;
+            let recovered = entries(&mut again).await;
+            assert!(recovered.len() as u64 > acked, "{} of {} acknowledged entries", recovered.len(), acked + 1);
+            assert_eq!(recovered, (0..recovered.len() as u64).map(entry).collect::<Vec<_>>());
+            let next = recovered.len() as u64;
             acknowledge(&mut again, next..=next + 2).await;
             drop(again);
             assert_eq!(entries(&mut open(killed.path(), options).unwrap()).await.len() as u64, next + 3);

@@ -104,13 +104,13 @@ fn installed_snapshot_replaces_all_other_files() {
 
     let leader_dir = tempfile::tempdir().unwrap();
     let leader = SnapshotDir::open(leader_dir.path()).unwrap();
-    let theirs = MemoryState::default();
-    (1..=9).for_each(|i| apply(&theirs, i));
-    let meta = leader.create(&theirs).unwrap();
+    let leader_state = MemoryState::default();
+    (1..=9).for_each(|i| apply(&leader_state, i));
+    let meta = leader.create(&leader_state).unwrap();
     let mut received = snapshots.receive().unwrap();
     io::copy(&mut File::open(leader.newest().unwrap().0).unwrap(), &mut received).unwrap();
     snapshots.install(&mut received, &meta, &state).unwrap();
-    assert_eq!(*state.content.lock(), *theirs.content.lock());
+    assert_eq!(*state.content.lock(), *leader_state.content.lock());
     assert_eq!(names(dir.path()), ["snap-1-9.snap"]);
     assert_eq!(*snapshots.durable().borrow(), Durable { newest: Some(id(9)), oldest: Some(id(9)) });
 

@@ -140,15 +140,15 @@ impl World {
     }
 
     /// Returns the files that the backup does not reference.
-    fn found(&self) -> Vec<usize> {
+    fn unreferenced_files(&self) -> Vec<usize> {
         let named = named(&self.backup);
         (0..self.files.len()).filter(|i| !self.files[*i].deleted && !named.contains(i)).collect()
     }
 
     /// Returns the shard and chain that a restore would produce.
     fn restored(&self) -> (Shard, Chain) {
-        let found = self.found();
-        let labels: Vec<FileSpan> = found.iter().map(|i| self.files[*i].label).collect();
+        let unreferenced = self.unreferenced_files();
+        let labels: Vec<FileSpan> = unreferenced.iter().map(|i| self.files[*i].label).collect();
         let mut shard = self.backup.clone();
         let base = Base {
             next: shard.items.len() as u64,
@@ -156,7 +156,7 @@ impl World {
         };
         let chain = chain(base, &labels);
         for piece in &chain.pieces {
-            let file = &self.files[found[piece.file]];
+            let file = &self.files[unreferenced[piece.file]];
             assert_eq!(piece.from, shard.items.len() as u64);
             let at = |offset: u64| (offset - file.label.first) as usize;
             shard.items.extend(&file.items[at(piece.from)..at(piece.to)]);
@@ -167,19 +167,19 @@ impl World {
 
     /// Restores and takes a new backup. Complete files are reused and partial files are rewritten.
     fn restore(&mut self) {
-        let found = self.found();
+        let unreferenced = self.unreferenced_files();
         let (mut shard, chain) = self.restored();
         self.incarnation += 1;
         shard.incarnation = self.incarnation;
         self.straggler = Some(std::mem::replace(&mut self.shard, shard));
         self.claim();
         for piece in &chain.pieces {
-            let file = self.files[found[piece.file]].clone();
+            let file = self.files[unreferenced[piece.file]].clone();
             let at = |offset: u64| (offset - file.label.first) as usize;
             let whole = (piece.from, piece.to) == (file.label.first, file.label.end);
             let items = file.items[at(piece.from)..at(piece.to)].to_vec();
             let named = if whole {
-                found[piece.file]
+                unreferenced[piece.file]
             } else {
                 self.write(piece.from, items, file.next, true)
             };
@@ -203,9 +203,9 @@ impl World {
             Step::Restore => self.restore(),
             Step::Straggle(step) => {
                 let Some(straggler) = self.straggler.take() else { return };
-                let ours = std::mem::replace(&mut self.shard, straggler);
+                let current = std::mem::replace(&mut self.shard, straggler);
                 self.step(step);
-                self.straggler = Some(std::mem::replace(&mut self.shard, ours));
+                self.straggler = Some(std::mem::replace(&mut self.shard, current));
             }
         }
     }
@@ -282,12 +282,12 @@ fn the_highest_epoch_at_an_offset_is_the_one_that_was_committed() {
     // One writer crashed before the backup and two after it. The last one committed.
     let labels =
         [label(10, 30, 2), label(10, 25, 3), label(10, 22, 4), label(10, 20, 5), label(20, 21, 5)];
-    let found = chain(base, &labels);
+    let chained = chain(base, &labels);
     assert_eq!(
-        found.pieces,
+        chained.pieces,
         [Piece { file: 3, from: 10, to: 20 }, Piece { file: 4, from: 20, to: 21 }]
     );
-    assert!(found.in_doubt && found.beyond.is_empty());
+    assert!(chained.in_doubt && chained.beyond.is_empty());
     assert_eq!(
         chain(base, &labels[..1]),
         Chain::default(),

@@ -52,7 +52,7 @@ impl TokenSecret {
 fn tokens(catalog: &Catalog, account: &Account) -> Result<Vec<([u8; 32], Token)>, Error> {
     let view = catalog.view();
     let mut owners = Vec::new();
-    let mut found = Vec::new();
+    let mut tokens = Vec::new();
     let tenant = account.tenant.as_ref().map(|slug| view.get::<TenantSlugs>(slug)).transpose()?;
     match &account.email {
         // Addresses are stored as they were written, but match in any case.
@@ -69,10 +69,10 @@ fn tokens(catalog: &Catalog, account: &Account) -> Result<Vec<([u8; 32], Token)>
     for (tenant, user) in owners {
         for (_, hash) in view.scan::<TokenIds>(&tenant)? {
             let token = view.get::<Tokens>(&hash)?.filter(|t| user.is_none_or(|u| u == t.user_id));
-            found.extend(token.map(|token| (hash, token)));
+            tokens.extend(token.map(|token| (hash, token)));
         }
     }
-    Ok(found)
+    Ok(tokens)
 }
 
 /// Returns whether every valid token of an account has a verifier. Otherwise its logins send

@@ -67,16 +67,16 @@ fn with(change: impl FnOnce(&mut TokenRecord)) -> (Authenticator, TokenSecret) {
     let secret = TokenSecret::generate();
     let mut r = record(&secret, ACME, &[Role::Analyst]);
     change(&mut r);
-    let known = Known::default();
-    known.0.lock().insert(secret.hash(), r);
-    (Authenticator::new(Arc::new(known)), secret)
+    let directory = Known::default();
+    directory.0.lock().insert(secret.hash(), r);
+    (Authenticator::new(Arc::new(directory)), secret)
 }
 
 fn principal(tenant: TenantId, role: Role) -> Principal {
     let secret = TokenSecret::generate();
-    let known = Known::default();
-    known.0.lock().insert(secret.hash(), record(&secret, tenant, &[role]));
-    Authenticator::new(Arc::new(known)).bearer(secret.expose()).unwrap()
+    let directory = Known::default();
+    directory.0.lock().insert(secret.hash(), record(&secret, tenant, &[role]));
+    Authenticator::new(Arc::new(directory)).bearer(secret.expose()).unwrap()
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn bearer_and_basic_give_the_same_principal() {
 #[test]
 fn unknown_credentials_all_return_the_same_error() {
     let (auth, secret) = with(|_| {});
-    let one = auth.bearer(TokenSecret::generate().expose()).unwrap_err();
+    let unknown_token = auth.bearer(TokenSecret::generate().expose()).unwrap_err();
     let token = secret.expose();
     for e in [
         auth.bearer("password").unwrap_err(),
@@ -147,7 +147,7 @@ fn unknown_credentials_all_return_the_same_error() {
         auth.header("Digest abc").unwrap_err(),
         auth.header("Basic %%%").unwrap_err(),
     ] {
-        assert_eq!(e, one);
+        assert_eq!(e, unknown_token);
         assert_eq!(e.code, ErrorCode::Unauthenticated);
     }
 }

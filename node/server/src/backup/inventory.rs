@@ -128,7 +128,7 @@ pub async fn take(
     backup_us: i64,
 ) -> Result<Inventory, Error> {
     let since = backup_us - OLDEST_COMMITTED;
-    let (mut named, known) = names(catalog, store, since).await?;
+    let (mut named, known_ids) = names(catalog, store, since).await?;
     let is_recent = |path: &str| written_at(path).is_some_and(|at| at >= since);
     let mut out = Inventory::default();
     let mut bundles = Bundles::new();
@@ -171,7 +171,7 @@ pub async fn take(
             }
             _ => false,
         };
-        if is_wanted && is_recent(&path) && !known.contains(&key.file()) {
+        if is_wanted && is_recent(&path) && !known_ids.contains(&key.file()) {
             new.push((key, path, size, at));
         }
     }
@@ -180,11 +180,11 @@ pub async fn take(
     let opened =
         stream::iter(new).map(|(key, path, size, at)| open(store, cluster, key, path, size, at));
     let mut opened = opened.buffer_unordered(READ_CONCURRENCY);
-    while let Some(found) = opened.next().await {
-        match found? {
-            Ok((Key::Gold { .. }, found)) => out.gold.push(found),
-            Ok((Key::Bronze { .. }, found)) => out.bronze.push(found),
-            Ok((_, found)) => out.appended.push(found),
+    while let Some(outcome) = opened.next().await {
+        match outcome? {
+            Ok((Key::Gold { .. }, file)) => out.gold.push(file),
+            Ok((Key::Bronze { .. }, file)) => out.bronze.push(file),
+            Ok((_, file)) => out.appended.push(file),
             Err(unreadable) => out.unreadable.push(unreadable),
         }
     }
@@ -367,11 +367,11 @@ async fn names(
     since: i64,
 ) -> Result<(Named, HashSet<FileId>), Error> {
     let mut named = Vec::new();
-    let mut known = HashSet::new();
+    let mut known_ids = HashSet::new();
     let (tables, folded) = {
         let view = catalog.view();
         for ((table, _, id), entry) in view.all::<Files>()? {
-            known.insert(id);
+            known_ids.insert(id);
             if entry.removed.is_none() {
                 named.push(Missing::of_file(table, entry));
             }
@@ -392,7 +392,7 @@ async fn names(
     };
     if since < i64::MAX {
         let mut note = |(.., id): (TableId, u64, u32, FileId), entry: FileEntry| {
-            known.extend(written_at(&entry.file.path).is_some_and(|at| at >= since).then_some(id));
+            known_ids.extend(written_at(&entry.file.path).is_some_and(|at| at >= since).then_some(id));
         };
         match catalog.each::<EndedFiles>(&(), &mut note) {
             // The lost file of the archive is reported by itself.
@@ -401,12 +401,12 @@ async fn names(
         }
     }
     for (_, manifest) in folded {
-        let mut own = Missing::new(manifest.table, manifest.path.clone(), manifest.size);
+        let mut damaged = Missing::new(manifest.table, manifest.path.clone(), manifest.size);
         match manifests::load(store.inner().as_ref(), &manifest).await {
             Ok(entries) => {
                 for entry in entries {
                     if written_at(&entry.file.path).is_some_and(|at| at >= since) {
-                        known.insert(entry.file.id);
+                        known_ids.insert(entry.file.id);
                     }
                     // Erasure and retention also delete folded files.
                     if entry.removed.is_none() {
@@ -416,13 +416,13 @@ async fn names(
             }
             Err(e) if e.code() == ErrorCode::NotFound => {}
             Err(e) if e.code() == ErrorCode::DataLoss => {
-                own.fault = Fault::Damaged(WRONG_CHECKSUM.to_owned());
+                damaged.fault = Fault::Damaged(WRONG_CHECKSUM.to_owned());
             }
             Err(e) => return Err(e.into()),
         }
-        named.push(own);
+        named.push(damaged);
     }
     // The files of a deleted table may have been removed since.
     named.retain(|object| tables.contains(&object.table));
-    Ok((named.into_iter().map(|object| (object.path.clone(), object)).collect(), known))
+    Ok((named.into_iter().map(|object| (object.path.clone(), object)).collect(), known_ids))
 }

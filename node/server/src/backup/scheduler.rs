@@ -120,11 +120,11 @@ impl Backups {
         self.services.check_store().await?;
         self.written_at.store(backup.created_at, Ordering::Relaxed);
         self.publish_age();
-        let held = {
+        let is_held = {
             let view = self.services.catalog.view();
             view.holds_objects(view.store().clock().map_err(Error::from)?.0).map_err(Error::from)?
         };
-        if !held && let Err(e) = Box::pin(self.prune()).await {
+        if !is_held && let Err(e) = Box::pin(self.prune()).await {
             tracing::warn!(error = %e, "failed to delete old catalog backups; will retry after the next backup");
         }
         tracing::info!(backup = %backup.id, version = backup.version, bytes = backup.size, "the catalog was backed up");
@@ -218,9 +218,9 @@ impl Backups {
                 return Ok(wait.min(every));
             }
         }
-        let made = self.create().await?;
+        let backup = self.create().await?;
         self.raise(BACKUP_NEW, "catalog backups have resumed".to_owned()).await;
-        self.interval(made.created_at, every)
+        self.interval(backup.created_at, every)
     }
 
     /// Returns the backup interval. A new cluster changes quickly, so the interval starts short and

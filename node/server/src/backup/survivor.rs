@@ -41,8 +41,8 @@ impl Scratch {
         let me = Self(path.into());
         me.clear();
         // Owner-only access, like the backup.
-        let made = DirBuilder::new().mode(0o700).create(&me.0);
-        made.map_err(|e| startup_error(&format!("creating {}", me.0.display()), e))?;
+        let created = DirBuilder::new().mode(0o700).create(&me.0);
+        created.map_err(|e| startup_error(&format!("creating {}", me.0.display()), e))?;
         Ok(me)
     }
 

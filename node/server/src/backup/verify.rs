@@ -39,9 +39,9 @@ impl Backups {
             result = self.compare(data).await?;
         }
         let budget = if read_all { u64::MAX } else { READ_BYTES };
-        let found = inventory::inspect(&services.catalog, &services.store, budget).await?;
-        result.unread_objects = found.unread;
-        for (number, (path, fault)) in found.faults.iter().enumerate() {
+        let inspection = inventory::inspect(&services.catalog, &services.store, budget).await?;
+        result.unread_objects = inspection.unread;
+        for (number, (path, fault)) in inspection.faults.iter().enumerate() {
             suspect(path);
             let text = match fault {
                 Fault::Missing => {

@@ -126,7 +126,7 @@ fn take(links: &Links, answer: &BeatAnswer) {
 /// Sends heartbeats and logs leader changes until shutdown.
 #[boxed]
 pub async fn run(services: Arc<Services>, links: Links, stop: CancellationToken) {
-    let mut known = None;
+    let mut last_leader = None;
     let mut gauges = Gauges::default();
     let mut version = 0;
     loop {
@@ -136,7 +136,7 @@ pub async fn run(services: Arc<Services>, links: Links, stop: CancellationToken)
             gauges.publish(&members, leader, &links.members.roll().behind, &links.news.silent());
             services.outages.set_avoided(avoided(&members, |node| links.news.lacks_store(node)));
         }
-        if leader != known {
+        if leader != last_leader {
             match leader {
                 Some(leader) => tracing::info!(leader, "the cluster has a leader"),
                 None => {
@@ -144,7 +144,7 @@ pub async fn run(services: Arc<Services>, links: Links, stop: CancellationToken)
                     tracing::warn!(missing_seconds, "{}", links.here.no_leader_error().message);
                 }
             }
-            known = leader;
+            last_leader = leader;
         }
         let beat = async {
             match leader {

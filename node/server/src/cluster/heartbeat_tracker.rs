@@ -202,7 +202,7 @@ impl HeartbeatTracker {
             connector: connector.to_string(),
             version: *version,
         };
-        let known = |(node, beat): (&u64, &Beat)| Known {
+        let to_known = |(node, beat): (&u64, &Beat)| Known {
             node: *node,
             lacks_store: beat.lacks_store,
             in_progress: beat.in_progress.clone(),
@@ -210,6 +210,6 @@ impl HeartbeatTracker {
             clock_ahead: beat.clock_ahead,
             refusals: beat.refusals.iter().map(refusal).collect(),
         };
-        self.heard.lock().beats.iter().map(known).collect()
+        self.heard.lock().beats.iter().map(to_known).collect()
     }
 }

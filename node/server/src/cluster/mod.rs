@@ -69,8 +69,8 @@ pub async fn hand_over(links: &links::Links) {
 
 /// Fails if the local catalog marks the node as removed.
 fn refuse_removed(catalog: &Catalog, node: NodeId) -> Result<(), Error> {
-    let known = catalog.view().get::<Nodes>(&node);
-    if !known.is_ok_and(|n| n.is_some_and(|n| n.state == NodeState::Left)) {
+    let record = catalog.view().get::<Nodes>(&node);
+    if !record.is_ok_and(|n| n.is_some_and(|n| n.state == NodeState::Left)) {
         return Ok(());
     }
     let message = format!(

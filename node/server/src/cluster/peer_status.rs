@@ -30,9 +30,9 @@ impl PeerStatus {
 
     /// Returns a node's work in progress, or `None` until it has counted that in its present state.
     pub fn in_progress(&self, node: &NodeRecord) -> Option<BTreeMap<String, u64>> {
-        let known = self.known.lock();
+        let heartbeats = self.known.lock();
         // The node or the leader may be of a release that does not count.
-        let Some(report) = &known.iter().find(|k| k.node == node.id.0)?.in_progress else {
+        let Some(report) = &heartbeats.iter().find(|k| k.node == node.id.0)?.in_progress else {
             return Some(BTreeMap::new());
         };
         (report.state_since == node.since).then(|| report.counts.clone().into_iter().collect())

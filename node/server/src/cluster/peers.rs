@@ -73,7 +73,7 @@ enum TrafficClass {
 /// A member that is not at the address that the membership lists.
 struct Move {
     listed: String,
-    found: String,
+    actual: String,
 }
 
 /// Lazily created peer connections.
@@ -108,15 +108,15 @@ impl Peers {
     }
 
     /// Sends a member's Raft calls to `found`, until it is unreachable there or listed elsewhere.
-    pub(super) fn relocate(&self, node: u64, listed: &str, found: String) {
-        self.moves.lock().insert(node, Move { listed: listed.to_owned(), found });
+    pub(super) fn relocate(&self, node: u64, listed: &str, new_address: String) {
+        self.moves.lock().insert(node, Move { listed: listed.to_owned(), actual: new_address });
     }
 
     /// Returns the address of a member that is listed at `listed`.
     pub(super) fn locate(&self, node: u64, listed: &str) -> String {
         let moves = self.moves.lock();
         let moved = moves.get(&node).filter(|moved| moved.listed == listed);
-        moved.map_or(listed, |moved| &moved.found).to_owned()
+        moved.map_or(listed, |moved| &moved.actual).to_owned()
     }
 
     /// Returns the peer TLS configuration, if any.
@@ -286,7 +286,7 @@ impl RaftTransport for Peers {
     ) -> Result<Bytes, TransportError> {
         let address = &self.locate(node, address);
         let unreachable = |why: String| {
-            self.moves.lock().retain(|id, moved| *id != node || moved.found != *address);
+            self.moves.lock().retain(|id, moved| *id != node || moved.actual != *address);
             TransportError::Unreachable { node, address: address.to_owned(), why }
         };
         let kind = match call {

@@ -55,8 +55,8 @@ impl Forwarder {
     /// Proposes a command to the node at `address`.
     pub async fn propose(self: &Arc<Self>, address: &str, command: Vec<u8>) -> Proposed {
         let (reply, outcome) = oneshot::channel();
-        let own = Waiting { address: address.to_owned(), command: command.into(), reply };
-        self.waiting.lock().push_back(own);
+        let proposal = Waiting { address: address.to_owned(), command: command.into(), reply };
+        self.waiting.lock().push_back(proposal);
         // Each task sends at least one command if any is waiting, so none is left behind.
         self.runtime.spawn(Arc::clone(self).send_waiting());
         outcome.await.unwrap_or_else(|_| lost(address, "this node is shutting down"))

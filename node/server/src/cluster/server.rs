@@ -70,9 +70,9 @@ pub struct PeerService {
 /// Rejects callers without the cluster key or from another incarnation.
 fn check<T>(keys: &KeyRing, incarnation: &Incarnation, request: &Request<T>) -> Result<(), Status> {
     let shown = request.metadata().get(PROOF).map(|v| v.as_bytes());
-    let known =
+    let is_proven =
         keys.proofs().any(|proof| shown.is_some_and(|s| bool::from(proof.as_bytes().ct_eq(s))));
-    if known {
+    if is_proven {
         return incarnation.check(request.metadata());
     }
     Err(Status::unauthenticated(
@@ -331,14 +331,14 @@ impl Peer for PeerService {
         }
         let node =
             RaftNode { rpc_addr: r.cluster_address, flight_addr: r.flight_address, zone: r.zone };
-        let known = self.members.roll().nodes.get(&r.node).cloned();
-        match known {
+        let listed = self.members.roll().nodes.get(&r.node).cloned();
+        match listed {
             // The node lost its disk during a join. Add it again to reset its replication progress.
             Some(_) if r.is_new => {
                 self.members.remove(r.node).await?;
                 self.members.admit(r.node, node).await?;
             }
-            Some(known) if known == node => {}
+            Some(listed) if listed == node => {}
             Some(_) => self.members.readdress(r.node, node).await?,
             None => self.members.admit(r.node, node).await?,
         }

@@ -67,14 +67,14 @@ pub fn load(sources: &Sources) -> Result<Config, ConfigError> {
     let flags =
         pairs("command line", sources.flags.iter().map(|(k, v)| (k.clone(), v)), &mut faults);
     if let Some(file) = layers.get_mut(1) {
-        let mut own = nodes::take(file, &mut faults);
+        let mut node_layers = nodes::take(file, &mut faults);
         let id = [&flags, &environment, &*file]
             .into_iter()
             .find_map(nodes::id)
             .unwrap_or_else(|| "1".to_owned());
-        layers.extend(own.remove(&id));
+        layers.extend(node_layers.remove(&id));
         // Report unknown keys in other nodes' sections too.
-        own.values_mut().for_each(|layer| check_names(layer, &mut faults));
+        node_layers.values_mut().for_each(|layer| check_names(layer, &mut faults));
     }
     layers.extend([environment, flags]);
 
@@ -173,22 +173,22 @@ fn check_names(layer: &mut Layer, faults: &mut Vec<SettingError>) {
             return false;
         };
         keys.retain(|key, _| {
-            let known = section.keys.iter().any(|k| k.name == key);
-            if !known {
+            let is_known = section.keys.iter().any(|k| k.name == key);
+            if !is_known {
                 fault(
                     format!("{name}.{key}"),
                     format!("no such key{}", hint(key, section.keys.iter().map(|k| k.name))),
                 );
             }
-            known
+            is_known
         });
         true
     });
 }
 
-fn hint<'a>(name: &str, known: impl Iterator<Item = &'a str> + Clone) -> String {
-    match nearest(name, known.clone()).first() {
+fn hint<'a>(name: &str, available: impl Iterator<Item = &'a str> + Clone) -> String {
+    match nearest(name, available.clone()).first() {
         Some(near) => format!("; did you mean {near}?"),
-        None => format!("; expected one of {}", known.collect::<Vec<_>>().join(", ")),
+        None => format!("; expected one of {}", available.collect::<Vec<_>>().join(", ")),
     }
 }

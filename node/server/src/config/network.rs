@@ -68,15 +68,15 @@ impl Config {
 
     /// Combines the `network` section with the environment's proxy variables.
     pub fn outbound(&self) -> Result<Outbound, Error> {
-        let own = &self.network;
+        let network = &self.network;
         let environment = Outbound::from_env();
-        let proxy = parse_proxy(own.proxy.expose());
+        let proxy = parse_proxy(network.proxy.expose());
         Ok(Outbound {
             http_proxy: proxy.clone().or(environment.http_proxy),
             https_proxy: proxy.or(environment.https_proxy),
-            no_proxy: [environment.no_proxy, own.no_proxy.clone()].concat(),
-            ca: own.ca.as_deref().map(read_ca).transpose().map_err(invalid)?,
-            private_addresses: own.private_addresses.clone(),
+            no_proxy: [environment.no_proxy, network.no_proxy.clone()].concat(),
+            ca: network.ca.as_deref().map(read_ca).transpose().map_err(invalid)?,
+            private_addresses: network.private_addresses.clone(),
         })
     }
 }

@@ -9,25 +9,25 @@ use super::layer::{Layer, SettingError};
 
 /// Extracts the per-node layers from a file, keyed by node ID.
 pub(super) fn take(file: &mut Layer, faults: &mut Vec<SettingError>) -> BTreeMap<String, Layer> {
-    let mut own = BTreeMap::new();
-    let Some(nodes) = file.dict.remove("nodes") else { return own };
+    let mut layers = BTreeMap::new();
+    let Some(nodes) = file.dict.remove("nodes") else { return layers };
     let mut fault = |key: String| {
         let reason = "expected a per-node section such as [nodes.2.admin]".to_owned();
         faults.push(SettingError { file: file.name.clone(), key, reason });
     };
     let Value::Dict(_, nodes) = nodes else {
         fault("nodes".to_owned());
-        return own;
+        return layers;
     };
     for (id, sections) in nodes {
         match sections {
             Value::Dict(_, dict) if id.parse::<u64>().is_ok() => {
-                own.insert(id.clone(), Layer { name: format!("{} [nodes.{id}]", file.name), dict });
+                layers.insert(id.clone(), Layer { name: format!("{} [nodes.{id}]", file.name), dict });
             }
             _ => fault(format!("nodes.{id}")),
         }
     }
-    own
+    layers
 }
 
 /// Returns the node ID set by a layer.

@@ -12,10 +12,10 @@ fn fixture(name: &str) -> PathBuf {
 }
 
 fn sources(file: Option<&str>, env: &[(&str, &str)], flags: &[(&str, &str)]) -> Sources {
-    let own = |pairs: &[(&str, &str)]| {
+    let to_owned = |pairs: &[(&str, &str)]| {
         pairs.iter().map(|(k, v)| (k.to_string(), v.to_string())).collect()
     };
-    Sources { file: file.map(fixture), env: own(env), flags: own(flags) }
+    Sources { file: file.map(fixture), env: to_owned(env), flags: to_owned(flags) }
 }
 
 fn faults(s: &Sources) -> Vec<SettingError> {
@@ -63,8 +63,8 @@ fn one_budget_is_divided_among_all_caches() {
     let of_store = key_index.0 + footers.0 + deletions.0 + manifests.0;
     let others = catalog_log.0 + catalog_state.0 + packs.0 + pack_keys.0 + search.0 + models.0;
     assert_eq!((of_store, of_store + others), (46 << 20, 256 << 20));
-    let own = caches(&[("node.total_cache_bytes", "256MiB"), ("search.cache_bytes", "4GiB")]);
-    assert_eq!(own, Caches { search: ByteSize(4 << 30), ..small });
+    let overridden = caches(&[("node.total_cache_bytes", "256MiB"), ("search.cache_bytes", "4GiB")]);
+    assert_eq!(overridden, Caches { search: ByteSize(4 << 30), ..small });
     // The explicit defaults of earlier releases give the cache sizes of those releases.
     let printed = [
         ("node.cache_bytes", "160MiB"),
@@ -106,9 +106,9 @@ fn valid_file_loads() {
 
 #[test]
 fn unknown_keys_are_reported_with_file_key_and_reason() {
-    let found = faults(&sources(Some("wrongkey.toml"), &[], &[]));
+    let errors = faults(&sources(Some("wrongkey.toml"), &[], &[]));
     let file = fixture("wrongkey.toml").display().to_string();
-    let mut shown: Vec<_> = found.iter().map(SettingError::to_string).collect();
+    let mut shown: Vec<_> = errors.iter().map(SettingError::to_string).collect();
     shown.sort();
     assert_eq!(
         shown,
@@ -153,18 +153,18 @@ fn environment_strings_are_preserved() {
 #[test]
 fn every_error_reports_its_source() {
     let env = [("LAKEWRIGHT__ADMIN__LISTEN", "nowhere"), ("LAKEWRIGHT__NOPE", "1")];
-    let found = faults(&sources(
+    let errors = faults(&sources(
         Some("wrongkey.toml"),
         &env,
         &[("ingest.commit_interval", "2"), ("restart.widnow", "1m"), ("tls.insecure", "maybe")],
     ));
-    let at = |key: &str| found.iter().find(|f| f.key == key).map(|f| f.file.as_str());
+    let at = |key: &str| errors.iter().find(|f| f.key == key).map(|f| f.file.as_str());
     assert_eq!(at("admin.listen"), Some("environment"));
     assert_eq!(at("nope"), Some("environment"));
     assert_eq!(at("ingest.commit_interval"), Some("command line"));
     assert_eq!(at("restart.widnow"), Some("command line"));
     assert_eq!(at("tls.insecure"), Some("command line"));
-    assert_eq!(found.len(), 7, "{found:?}");
+    assert_eq!(errors.len(), 7, "{errors:?}");
 }
 
 #[test]
@@ -186,9 +186,9 @@ fn missing_or_malformed_file_is_an_error() {
 #[test]
 fn non_loopback_listeners_require_tls_or_insecure() {
     for key in ["admin.listen", "flight.listen", "metrics.listen"] {
-        let found = flag_faults(&[(key, "0.0.0.0:7999")]);
-        assert_eq!(found.len(), 1, "{found:?}");
-        assert!(found[0].starts_with(key) && found[0].contains("tls.insecure"), "{found:?}");
+        let errors = flag_faults(&[(key, "0.0.0.0:7999")]);
+        assert_eq!(errors.len(), 1, "{errors:?}");
+        assert!(errors[0].starts_with(key) && errors[0].contains("tls.insecure"), "{errors:?}");
         load(&sources(None, &[], &[(key, "0.0.0.0:7999"), ("tls.insecure", "true")])).unwrap();
     }
 }
@@ -214,8 +214,8 @@ fn inconsistent_settings_are_rejected() {
         ),
     ];
     for (flags, key) in cases {
-        let found = flag_faults(flags);
-        assert!(found.len() == 1 && found[0].starts_with(key), "{flags:?}: {found:?}");
+        let errors = flag_faults(flags);
+        assert!(errors.len() == 1 && errors[0].starts_with(key), "{flags:?}: {errors:?}");
     }
 }
 
@@ -267,9 +267,9 @@ fn per_node_sections_apply_and_are_all_checked() {
         })
         .unwrap()
     };
-    let one = of("1");
+    let first = of("1");
     let two = of("2");
-    assert_eq!((one.admin.listen.port(), one.node.zone), (7401, None));
+    assert_eq!((first.admin.listen.port(), first.node.zone), (7401, None));
     assert_eq!((two.admin.listen.port(), two.node.zone.as_deref()), (8401, Some("b")));
     assert_eq!(two.storage_url(), "file:///srv/lake");
     let faults = faults(&sources(Some("three.toml"), &[], &[("node.id", "2")]));

@@ -124,7 +124,7 @@ fn sources(c: &Config, fault: &mut dyn FnMut(&str, String)) {
         fault("sources.taps", format!("{} is not an absolute path", tap.display()));
     }
     let key = "sources.directories";
-    let (own, all): (Vec<_>, Vec<_>) =
+    let (per_tenant, all): (Vec<_>, Vec<_>) =
         c.sources.directories.iter().partition(|d| d.ends_with(TENANT));
     for d in &c.sources.directories {
         if d.parent().unwrap_or(d).to_string_lossy().contains(TENANT)
@@ -140,7 +140,7 @@ fn sources(c: &Config, fault: &mut dyn FnMut(&str, String)) {
             );
         }
     }
-    for d in own {
+    for d in per_tenant {
         // Access to a directory includes its subdirectories.
         if let Some(above) = all.iter().find(|above| d.starts_with(above)) {
             fault(

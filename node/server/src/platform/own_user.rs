@@ -18,7 +18,7 @@ pub(crate) fn uid() -> Option<u32> {
 /// Returns `Conflict` with the possible remedies.
 pub fn refuse_root(data: &Path, of: &Path) -> Result<(), Error> {
     match metadata(of) {
-        Ok(known) => check(data, known.uid(), uid()),
+        Ok(metadata) => check(data, metadata.uid(), uid()),
         // A missing path has no owner to conflict with.
         Err(_) => Ok(()),
     }

@@ -129,8 +129,8 @@ impl KeyRing {
     /// Checks that either key matches the catalog's fingerprint. During rotation, the catalog keeps
     /// the old fingerprint until all secrets are re-encrypted.
     pub fn check(&self, recorded: &str) -> Result<(), Error> {
-        let known = self.keys().any(|k| k.fingerprint() == recorded);
-        if known {
+        let is_known = self.keys().any(|k| k.fingerprint() == recorded);
+        if is_known {
             return Ok(());
         }
         Err(key_error(format!(

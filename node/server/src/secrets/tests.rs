@@ -134,13 +134,13 @@ fn only_the_first_start_creates_the_key_file() {
     let config = config(dir.path(), &[]);
     let missing = load_key_ring(&config, false).unwrap_err();
     assert!(missing.message.contains("restore it from a backup"), "{missing}");
-    let made = load_key_ring(&config, true).unwrap();
+    let generated = load_key_ring(&config, true).unwrap();
     let path = config.cluster_key_file();
     assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
-    assert_eq!(load_key_ring(&config, false).unwrap().current, made.current);
+    assert_eq!(load_key_ring(&config, false).unwrap().current, generated.current);
     assert_eq!(
         load_key_ring(&config, true).unwrap().current,
-        made.current,
+        generated.current,
         "an existing file is never replaced"
     );
     assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1, "a temporary file remains");

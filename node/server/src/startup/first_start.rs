@@ -21,8 +21,8 @@ pub async fn cluster(
     catalog: &Catalog,
     keys: &Arc<KeyRing>,
 ) -> Result<ClusterRecord, Error> {
-    let found = catalog.view().cluster().map_err(Error::from)?;
-    if let Some(cluster) = found {
+    let existing = catalog.view().cluster().map_err(Error::from)?;
+    if let Some(cluster) = existing {
         keys.check(&cluster.key_fingerprint)?;
         return Ok(cluster);
     }
@@ -82,8 +82,8 @@ pub async fn cluster(
     };
     catalog.propose("node", command).await?;
     tracing::info!(path = %path.display(), "cluster initialised; the first administrator's token is in this file");
-    let made = catalog.view().cluster().map_err(Error::from)?;
-    made.ok_or_else(|| {
+    let created = catalog.view().cluster().map_err(Error::from)?;
+    created.ok_or_else(|| {
         Error::new(ErrorCode::Internal, "the cluster record is missing after initialisation")
     })
 }

@@ -38,7 +38,7 @@ pub fn begin_founding(data: &Path) -> Result<(), Error> {
 /// # Errors
 /// Returns `Conflict` if the store already belongs to a cluster.
 pub async fn refuse_taken(config: &Config) -> Result<(), Error> {
-    let Some(found) = ClusterMarker::find(&store_config(config)).await.map_err(Error::from)? else {
+    let Some(marker) = ClusterMarker::find(&store_config(config)).await.map_err(Error::from)? else {
         return Ok(());
     };
     let id = config.node.id;
@@ -50,7 +50,7 @@ pub async fn refuse_taken(config: &Config) -> Result<(), Error> {
          a new node.id (`lakewright cluster token`, then `lakewright cluster join`). If all \
          disks are lost, run `lakewright backup restore`. To create a new cluster, use a \
          different storage.url",
-        found.cluster_id
+        marker.cluster_id
     );
     Err(Error::new(ErrorCode::Conflict, message))
 }

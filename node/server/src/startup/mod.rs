@@ -89,9 +89,9 @@ pub async fn start(
     let state = Arc::new(state);
     // Never drop the store. sled would sync on drop, and panic or hang on a failed disk.
     std::mem::forget(Arc::clone(&state));
-    if let Some(known) = state.view().cluster().map_err(Error::from)? {
+    if let Some(cluster) = state.view().cluster().map_err(Error::from)? {
         // The local catalog may be stale, so only warn. Peers reject a wrong key.
-        if let Err(e) = keys.check(&known.key_fingerprint) {
+        if let Err(e) = keys.check(&cluster.key_fingerprint) {
             tracing::warn!(error = %e, "the cluster may reject this node");
         }
     }

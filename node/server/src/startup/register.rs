@@ -24,7 +24,7 @@ pub async fn register(
     let config = &parts.config;
     let links = &parts.links;
     let id = NodeId(config.node.id);
-    let known = parts.services.catalog.view().get::<Nodes>(&id).map_err(Error::from)?;
+    let registered = parts.services.catalog.view().get::<Nodes>(&id).map_err(Error::from)?;
     let node = NodeRecord {
         id,
         instance: links.instance.clone(),
@@ -36,16 +36,16 @@ pub async fn register(
         labels: config.node.labels.clone(),
         version: lakewright_proto::version!().to_owned(),
         level: levels::level(),
-        state: known.as_ref().map_or(NodeState::Active, |k| k.state),
-        since: known.as_ref().map_or(0, |k| k.since),
-        joined_at: known.as_ref().map_or(0, |k| k.joined_at),
+        state: registered.as_ref().map_or(NodeState::Active, |k| k.state),
+        since: registered.as_ref().map_or(0, |k| k.since),
+        joined_at: registered.as_ref().map_or(0, |k| k.joined_at),
         was_draining: false,
     };
-    if known.as_ref().is_some_and(|k| k.state == NodeState::Left) {
+    if registered.as_ref().is_some_and(|k| k.state == NodeState::Left) {
         // A removed node runs only until it is no longer needed as a voter.
         return Ok(());
     }
-    let is_news = known.as_ref() != Some(&node) || node.state != NodeState::Active;
+    let is_news = registered.as_ref() != Some(&node) || node.state != NodeState::Active;
     if is_news {
         let put = || async {
             Ok(parts.services.catalog.propose("node", Command::PutNode(node.clone())).await?)

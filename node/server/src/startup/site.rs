@@ -31,21 +31,21 @@ enum Relation {
     Unknown,
 }
 
-async fn relate(state: &CatalogStore, own: &OwnStore) -> Result<Relation, Error> {
-    let here = own.place()?;
-    let known = state.view().site()?.places;
-    if known.is_empty() {
-        return relate_by_publications(state, own, &here).await;
+async fn relate(state: &CatalogStore, store: &OwnStore) -> Result<Relation, Error> {
+    let here = store.place()?;
+    let places = state.view().site()?.places;
+    if places.is_empty() {
+        return relate_by_publications(state, store, &here).await;
     }
-    if known.iter().any(|place| place.url == here.url && place.matches(&here)) {
+    if places.iter().any(|place| place.url == here.url && place.matches(&here)) {
         return Ok(Relation::Same);
     }
     // A probe proves nothing about a path on another machine, or one that a copy has taken.
     let can_probe = |place: &&Place| {
         place.inode.is_none() || place.server == here.server && place.url != here.url
     };
-    for place in known.iter().filter(can_probe) {
-        if own.is_also_at(place).await?.unwrap_or_else(|| place.matches(&here)) {
+    for place in places.iter().filter(can_probe) {
+        if store.is_also_at(place).await?.unwrap_or_else(|| place.matches(&here)) {
             return Ok(Relation::Same);
         }
     }
@@ -55,7 +55,7 @@ async fn relate(state: &CatalogStore, own: &OwnStore) -> Result<Relation, Error>
 /// Earlier releases recorded the store's URL only with their Iceberg tables.
 async fn relate_by_publications(
     state: &CatalogStore,
-    own: &OwnStore,
+    store: &OwnStore,
     here: &Place,
 ) -> Result<Relation, Error> {
     let published = state.view().all::<Publications>()?;
@@ -68,7 +68,7 @@ async fn relate_by_publications(
     }
     let mut relation = if urls.is_empty() { Relation::Unknown } else { Relation::Elsewhere };
     for url in urls {
-        match own.is_also_at(&Place { url, ..Place::default() }).await? {
+        match store.is_also_at(&Place { url, ..Place::default() }).await? {
             Some(true) => return Ok(Relation::Same),
             Some(false) => relation = Relation::Other,
             None => {}

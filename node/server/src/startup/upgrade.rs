@@ -35,9 +35,9 @@ pub(super) async fn await_members(
 }
 
 async fn register_level(node: NodeId, catalog: &Catalog) -> Result<(), Error> {
-    let known = catalog.view().get::<Nodes>(&node)?;
+    let record = catalog.view().get::<Nodes>(&node)?;
     let outdated =
-        known.filter(|known| known.level < PREVIOUS_LEVEL && known.state != NodeState::Left);
+        record.filter(|record| record.level < PREVIOUS_LEVEL && record.state != NodeState::Left);
     if let Some(outdated) = outdated {
         let version = lakewright_proto::version!().to_owned();
         let upgraded = NodeRecord { level: levels::level(), version, ..outdated };

@@ -41,10 +41,10 @@ pub fn used(clients: Option<ClientTls>, nodes: Option<PeerTls>) -> Vec<Monitored
 pub async fn watch(used: Vec<MonitoredCertificate>, stop: CancellationToken) {
     let mut reported = HashMap::new();
     while !used.is_empty() {
-        for one in &used {
-            let ends = tokio::task::block_in_place(|| (one.ends)());
+        for certificate in &used {
+            let ends = tokio::task::block_in_place(|| (certificate.ends)());
             let left = days_left(ends, SystemTime::now());
-            let file = one.file.display().to_string();
+            let file = certificate.file.display().to_string();
             publish_expiry(&file, ends, left);
             let day = left.floor() as i64;
             if left < SOON && reported.insert(file.clone(), day) != Some(day) {
@@ -116,10 +116,10 @@ mod tests {
             ca: None,
             insecure: false,
         };
-        let found = used(ClientTls::new(&clients).unwrap(), None);
-        assert_eq!(found.len(), 1);
-        assert_eq!(Some(&found[0].file), clients.cert.as_ref());
-        assert!((found[0].ends)() > SystemTime::UNIX_EPOCH + Duration::from_secs(1_700_000_000));
+        let certificates = used(ClientTls::new(&clients).unwrap(), None);
+        assert_eq!(certificates.len(), 1);
+        assert_eq!(Some(&certificates[0].file), clients.cert.as_ref());
+        assert!((certificates[0].ends)() > SystemTime::UNIX_EPOCH + Duration::from_secs(1_700_000_000));
         assert!(used(None, None).is_empty());
     }
 }

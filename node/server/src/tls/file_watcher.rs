@@ -28,7 +28,7 @@ pub struct Watched<T> {
 struct LastCheck {
     at: Instant,
     /// The digest of the last read, whether valid or not.
-    found: [u8; 32],
+    digest: [u8; 32],
 }
 
 /// The result of a reload check.
@@ -54,7 +54,7 @@ impl<T: Send + Sync + 'static> Watched<T> {
         make: impl Fn(&Contents) -> Result<T, String> + Send + Sync + 'static,
     ) -> Result<Self, String> {
         let read = read(&files);
-        let last_check = Mutex::new(LastCheck { at: Instant::now(), found: digest(&read) });
+        let last_check = Mutex::new(LastCheck { at: Instant::now(), digest: digest(&read) });
         let used = ArcSwap::from_pointee(make(&read?)?);
         Ok(Self { what, files, make: Box::new(make), check_interval, used, last_check })
     }
@@ -100,14 +100,14 @@ impl<T: Send + Sync + 'static> Watched<T> {
     pub fn reload_if_changed(&self) -> ReloadOutcome {
         let mut last_check = self.last_check.lock();
         let read = read(&self.files);
-        let found = digest(&read);
-        if found == last_check.found {
+        let current_digest = digest(&read);
+        if current_digest == last_check.digest {
             return ReloadOutcome::Unchanged;
         }
-        last_check.found = found;
+        last_check.digest = current_digest;
         match read.and_then(|contents| (self.make)(&contents)) {
-            Ok(made) => {
-                self.used.store(Arc::new(made));
+            Ok(parsed) => {
+                self.used.store(Arc::new(parsed));
                 ReloadOutcome::Reloaded
             }
             Err(why) => {
@@ -161,14 +161,14 @@ mod tests {
     async fn valid_files_are_reloaded_and_errors_reported_once() {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("number");
-        let made = |every| Watched::new("a test's file", vec![file.clone()], every, number);
-        assert!(made(Duration::ZERO).err().unwrap().contains("cannot be read"));
+        let watch_every = |every| Watched::new("a test's file", vec![file.clone()], every, number);
+        assert!(watch_every(Duration::ZERO).err().unwrap().contains("cannot be read"));
         std::fs::write(&file, "one").unwrap();
-        assert!(made(Duration::ZERO).err().unwrap().contains("no number"));
+        assert!(watch_every(Duration::ZERO).err().unwrap().contains("no number"));
 
         std::fs::write(&file, "1").unwrap();
-        let eager = Arc::new(made(Duration::ZERO).unwrap());
-        let lazy = Arc::new(made(Duration::from_secs(3_600)).unwrap());
+        let eager = Arc::new(watch_every(Duration::ZERO).unwrap());
+        let lazy = Arc::new(watch_every(Duration::from_secs(3_600)).unwrap());
         assert_eq!(eager.reload_if_changed(), ReloadOutcome::Unchanged);
         std::fs::write(&file, "2").unwrap();
         assert_eq!((*eager.current().await, *lazy.current().await), (2, 1));

@@ -56,7 +56,7 @@ pub fn incoming<S: Send + 'static, F: Future<Output = io::Result<S>> + Send + 's
         }
         tcp
     });
-    let made = taken.map(move |tcp| {
+    let handshakes = taken.map(move |tcp| {
         let accept = accept.clone();
         async move {
             match tcp {
@@ -66,7 +66,7 @@ pub fn incoming<S: Send + 'static, F: Future<Output = io::Result<S>> + Send + 's
         }
     });
     let refused = LogThrottle::new(LOG_INTERVAL);
-    made.buffer_unordered(MAX_CONCURRENT).filter_map(move |done| {
+    handshakes.buffer_unordered(MAX_CONCURRENT).filter_map(move |done| {
         let stream = done.inspect_err(|e| match e.kind() {
             // This is usually a port probe.
             io::ErrorKind::UnexpectedEof => tracing::debug!(error = %e, "{peer_kind} disconnected before the TLS handshake"),

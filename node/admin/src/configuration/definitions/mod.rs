@@ -155,8 +155,8 @@ async fn review(cx: Context<'_>, proposal: &Proposal, packs: &mut [PackStep]) ->
         let pb::PlanPackResponse { plan, mut notices, .. } =
             cx.handler.packs.review(proposal, candidate).await?;
         let name = candidate.pack.pack.name();
-        let own = plan.iter().filter(|entry| entry.action() == pb::PackPlanAction::Refused);
-        refused.extend(own.map(|entry| format!("pack {name}: {}: {}", entry.entity, entry.reason)));
+        let refusals = plan.iter().filter(|entry| entry.action() == pb::PackPlanAction::Refused);
+        refused.extend(refusals.map(|entry| format!("pack {name}: {}: {}", entry.entity, entry.reason)));
         // The files can also change masks, so the access rules report those that stay.
         let of_masks =
             cx.handler.base.engine().session(cx.id(), None)?.kept_masks(&candidate.pack.pack)?;
@@ -210,9 +210,9 @@ impl Planned {
             return Ok(());
         }
         let mut kept = Vec::new();
-        for (table, own) in &access.new.row_security {
-            for (name, policy) in &own.policies {
-                let old = access.old.row_security.get(table).and_then(|own| own.policies.get(name));
+        for (table, security) in &access.new.row_security {
+            for (name, policy) in &security.policies {
+                let old = access.old.row_security.get(table).and_then(|security| security.policies.get(name));
                 if old.is_some_and(|old| old.condition == policy.condition) {
                     kept.push(policy_title(table, name));
                 }
@@ -221,7 +221,7 @@ impl Planned {
         let mut broken = cx.handler.packs.policy_conflicts(&self.proposal).await?;
         broken.retain(|entry| kept.contains(&entry.entity));
         let mut refused =
-            Vec::from_iter(broken.iter().map(|own| format!("{}: {}", own.entity, own.reason)));
+            Vec::from_iter(broken.iter().map(|conflict| format!("{}: {}", conflict.entity, conflict.reason)));
         refused.extend(self.broken_by_renames(cx, &access.new).await?);
         require_none(refused)
     }

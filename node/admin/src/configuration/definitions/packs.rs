@@ -66,7 +66,7 @@ pub(super) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     for loaded in configured(cx)? {
         let name = pack_files::folder_name(loaded.pack.name());
         for (path, text) in exported(&loaded)? {
-            if name.is_empty() || path.split('/').any(|own| own.is_empty() || own.starts_with('.'))
+            if name.is_empty() || path.split('/').any(|segment| segment.is_empty() || segment.starts_with('.'))
             {
                 let pack = loaded.pack.name();
                 return Err(invalid(format!("{path:?} of pack {pack:?} cannot be a file")));
@@ -94,11 +94,11 @@ fn declared_version(
         content: text.clone().into_bytes(),
     };
     let tenant = cx.id();
-    let mut given = Vec::from_iter(folder.iter().map(file));
+    let mut pack_files = Vec::from_iter(folder.iter().map(file));
     // Omitted settings return to their defaults, so the stored ones need not suit this version.
     let omits_settings = !folder.contains_key(SETTINGS);
     if omits_settings {
-        given.push(pb::PackFile { path: SETTINGS.to_owned(), content: b"{}".to_vec() });
+        pack_files.push(pb::PackFile { path: SETTINGS.to_owned(), content: b"{}".to_vec() });
     }
     let loaded = cx.handler.packs.pack_or_files(tenant, "", given)?;
     loaded.pack.settings().require_known_currencies()?;
@@ -109,7 +109,7 @@ fn declared_version(
     for file @ (path, _) in former.iter().flat_map(|former| &former.files) {
         let is_inherited = path == KEY_REPAIRS
             || [RATES, FOLLOWED_RATES].contains(&path.as_str()) && !folder.contains_key(RATES);
-        if is_inherited && files.iter().all(|(own, _)| own != path) {
+        if is_inherited && files.iter().all(|(listed_path, _)| listed_path != path) {
             files.push(file.clone());
         }
     }
@@ -121,7 +121,7 @@ fn declared_version(
     });
     if pinned.pack.name() == SAVED_PACK {
         let mut saved = pinned.files.clone();
-        saved.retain(|(path, _)| files.iter().all(|(own, _)| own != path) && is_kept(path));
+        saved.retain(|(path, _)| files.iter().all(|(listed_path, _)| listed_path != path) && is_kept(path));
         files.extend(saved);
     }
     keep_published_rates(&pinned, &mut files)?;
@@ -159,11 +159,11 @@ fn emptied(name: &str) -> Result<Arc<LoadedPack>, Error> {
 
 /// Leaves out the tables of a built-in pack whose names the tenant's own packs will take first.
 fn adapted(pack: &Arc<LoadedPack>, others: &[Arc<LoadedPack>]) -> Result<Arc<LoadedPack>, Error> {
-    let own = others.iter().filter(|other| !other.has_builtin_name(BUILTIN));
-    let mut taken = Vec::from_iter(own.flat_map(|other| other.pack.entities()));
+    let custom_packs = others.iter().filter(|other| !other.has_builtin_name(BUILTIN));
+    let mut taken = Vec::from_iter(custom_packs.flat_map(|other| other.pack.entities()));
     taken.retain(|entity| {
-        let mut rivals = pack.pack.entities().iter().filter(|own| own.table() == entity.table());
-        rivals.any(|own| own.name() != entity.name())
+        let mut rivals = pack.pack.entities().iter().filter(|rival| rival.table() == entity.table());
+        rivals.any(|rival| rival.name() != entity.name())
             && adapt::is_optional(&pack.pack, entity.table())
     });
     if taken.is_empty() || !pack.has_builtin_name(BUILTIN) {
@@ -192,7 +192,7 @@ fn read_folders(
     pinned: &[Arc<LoadedPack>],
     folders: BTreeMap<String, Folder>,
 ) -> Result<BTreeMap<String, Declared>, Error> {
-    let find = |name: &str| pinned.iter().find(|own| own.pack.name() == name);
+    let find = |name: &str| pinned.iter().find(|loaded| loaded.pack.name() == name);
     let mut all = BTreeMap::new();
     for (name, mut folder) in folders {
         let located = |e: Error| Error { message: format!("{FOLDER}/{name}: {}", e.message), ..e };
@@ -203,14 +203,14 @@ fn read_folders(
             Some(pinned) => Arc::clone(pinned),
             None => declared_version(cx, &folder, None).map_err(located)?,
         };
-        let own = pack.pack.name().to_owned();
+        let pack_name = pack.pack.name().to_owned();
         let is_taken =
-            own == PinViews::PACK || cx.handler.packs.pinned_version(cx.id(), &own)?.is_some();
+            pack_name == PinViews::PACK || cx.handler.packs.pinned_version(cx.id(), &pack_name)?.is_some();
         let declared = Declared { pack, folder: Some(folder), stated, former: None };
-        if is_taken && find(&own).is_none() {
-            return Err(located(invalid(format!("the name {own} is reserved"))));
-        } else if all.insert(own.clone(), declared).is_some() {
-            return Err(located(invalid(format!("another folder also defines pack {own}"))));
+        if is_taken && find(&pack_name).is_none() {
+            return Err(located(invalid(format!("the name {pack_name} is reserved"))));
+        } else if all.insert(pack_name.clone(), declared).is_some() {
+            return Err(located(invalid(format!("another folder also defines pack {pack_name}"))));
         }
     }
     Ok(all)
@@ -280,7 +280,7 @@ pub(super) fn plan(
     folders: BTreeMap<String, Folder>,
 ) -> Result<Vec<PackStep>, Error> {
     let pinned = configured(cx)?;
-    let find = |name: &str| pinned.iter().find(|own| own.pack.name() == name);
+    let find = |name: &str| pinned.iter().find(|loaded| loaded.pack.name() == name);
     let mut wanted = read_folders(cx, &pinned, folders)?;
     match_renamed(cx, &pinned, &mut wanted)?;
     let folders = wanted.iter().filter_map(|(name, pack)| Some((name, pack.folder.as_ref()?)));
@@ -339,7 +339,7 @@ pub(super) fn plan(
         });
     }
     tables.require_no_copies()?;
-    steps.sort_by_key(|own| (!own.is_pruned, own.candidate.pack.has_builtin_name(BUILTIN)));
+    steps.sort_by_key(|step| (!step.is_pruned, step.candidate.pack.has_builtin_name(BUILTIN)));
     rebuilds::request(cx, &mut steps)?;
     Ok(steps)
 }
@@ -351,12 +351,12 @@ pub(super) fn require_distinct_tables(
 ) -> Result<(), Error> {
     for pack in steps.iter().map(|step| &step.candidate.pack.pack) {
         for other in all.iter().map(|other| &other.pack) {
-            for own in pack.entities() {
-                let mut rivals = other.entities().iter().filter(|e| e.table() == own.table());
-                if rivals.any(|rival| rival.name() != own.name()) {
+            for entity in pack.entities() {
+                let mut rivals = other.entities().iter().filter(|e| e.table() == entity.table());
+                if rivals.any(|rival| rival.name() != entity.name()) {
                     let first = pack.name();
                     let second = other.name();
-                    let table = own.table();
+                    let table = entity.table();
                     let message = format!("packs {first} and {second} both define silver.{table}");
                     return Err(invalid(message));
                 }

@@ -60,7 +60,7 @@ fn validate(request: &pb::ApplyFleetRequest) -> Result<(), Error> {
             return Err(invalid("the tenant `system` cannot be part of a fleet"));
         } else if !slugs.insert(slug) {
             return Err(invalid(format!("tenant {slug} is listed twice")));
-        } else if request.directories.get(directory).is_none_or(|given| given.files.is_empty()) {
+        } else if request.directories.get(directory).is_none_or(|directory| directory.files.is_empty()) {
             return Err(invalid(format!("tenant {slug}: {directory} has no configuration files")));
         }
     }
@@ -150,7 +150,7 @@ impl Fleet {
         variables.entry("tenant".to_owned()).or_insert_with(|| tenant.slug.clone());
         pb::ApplyConfigurationRequest {
             tenant: tenant.slug.clone(),
-            files: directory.map(|given| given.files.clone()).unwrap_or_default(),
+            files: directory.map(|directory| directory.files.clone()).unwrap_or_default(),
             variables,
             secrets: self.request.secrets.clone(),
             prune: self.request.prune,

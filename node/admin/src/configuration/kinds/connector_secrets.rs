@@ -60,7 +60,7 @@ fn fill(
 ) -> Result<(), Error> {
     if let Some(reference) = Reference::of(value) {
         *value = match reference.given(cx, Action::ManageConnectors)? {
-            Some(given) => Value::String(given),
+            Some(secret) => Value::String(secret),
             None if stored.is_null() => return Err(reference.missing()),
             None => {
                 kept.push(reference);
@@ -68,9 +68,9 @@ fn fill(
             }
         };
     } else if let Value::Object(all) = value {
-        all.iter_mut().try_for_each(|(key, own)| fill(cx, own, &stored[key], kept))?;
+        all.iter_mut().try_for_each(|(key, member)| fill(cx, member, &stored[key], kept))?;
     } else if let Value::Array(all) = value {
-        all.iter_mut().enumerate().try_for_each(|(at, own)| fill(cx, own, &stored[at], kept))?;
+        all.iter_mut().enumerate().try_for_each(|(at, element)| fill(cx, element, &stored[at], kept))?;
     }
     Ok(())
 }
@@ -85,36 +85,36 @@ pub(super) fn resolve(
     let read = |field: &str| old.map_or(Ok(None), |old| secrets::stored(cx, old.id, field));
     let stored = read(field)?;
     let mut kept = Vec::new();
-    let (given, needed) = match Reference::of(&declared) {
+    let (declared_text, needed) = match Reference::of(&declared) {
         Some(reference) => (reference.given(cx, Action::ManageConnectors)?, reference.missing()),
         None if field == TAP_SETTINGS && declared.is_object() => {
             // The plan shows whether these settings are the stored ones.
             cx.permit(Action::ManageConnectors)?;
-            let settings = stored.as_ref().and_then(|own| serde_json::from_str(&own.text).ok());
+            let settings = stored.as_ref().and_then(|secret| serde_json::from_str(&secret.text).ok());
             fill(cx, &mut declared, &settings.unwrap_or_default(), &mut kept)?;
             let why = || invalid("config: another tap needs new credentials");
             (Some(declared.to_string()), kept.first().map_or_else(why, Reference::missing))
         }
         None => return Err(invalid(format!("{field}: {NOT_A_VALUE}"))),
     };
-    let (given, stored) = match (given, stored) {
-        (Some(given), Some(stored)) => (given, stored),
+    let (declared_text, stored) = match (declared_text, stored) {
+        (Some(declared_text), Some(stored)) => (declared_text, stored),
         (None, None) => return Err(needed),
         (value, _) => return Ok(Resolved { field, is_changed: value.is_some(), value, needed }),
     };
-    let own = digest(&given);
-    let is_stored = own == digest(&stored.text);
+    let declared_digest = digest(&declared_text);
+    let is_stored = declared_digest == digest(&stored.text);
     // The source has replaced the value that was applied, which may no longer work.
     let is_rotated = !is_stored
         && read(&digest_field(field))?
-            .is_some_and(|was| was.version == stored.version && was.text == own);
+            .is_some_and(|was| was.version == stored.version && was.text == declared_digest);
     let is_changed = !is_stored && !is_rotated;
     // Other settings may send a kept secret to another address.
     if is_changed && !kept.is_empty() {
         return Err(needed);
     }
     let is_sent = is_changed || is_stored && kept.is_empty() && field != REFRESH_TOKEN;
-    Ok(Resolved { field, value: is_sent.then_some(given), is_changed, needed })
+    Ok(Resolved { field, value: is_sent.then_some(declared_text), is_changed, needed })
 }
 
 /// Stores the digests of the applied secrets that a source can rotate.
@@ -124,12 +124,12 @@ pub(super) async fn remember(
     applied: &[Resolved],
 ) -> Result<(), Error> {
     let catalog = &cx.handler.base.services().catalog;
-    for own in applied.iter().filter(|own| [TAP_SETTINGS, REFRESH_TOKEN].contains(&own.field)) {
-        let Some((value, stored)) = own.value.as_ref().zip(secrets::stored(cx, id, own.field)?)
+    for secret in applied.iter().filter(|secret| [TAP_SETTINGS, REFRESH_TOKEN].contains(&secret.field)) {
+        let Some((value, stored)) = secret.value.as_ref().zip(secrets::stored(cx, id, secret.field)?)
         else {
             continue;
         };
-        let key = (cx.id(), id, digest_field(own.field));
+        let key = (cx.id(), id, digest_field(secret.field));
         let old = catalog.view().get::<Secrets>(&key)?;
         let new = Some(cx.handler.base.seal(key.0, id, &key.2, stored.version, &digest(value))?);
         catalog.propose("node", Command::SwapSecret(SwapSecret { key, old, new })).await?;

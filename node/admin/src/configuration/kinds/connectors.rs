@@ -44,31 +44,31 @@ struct Source {
 
 pub(super) fn read(cx: Context<'_>) -> Result<BTreeMap<String, Connector>, Error> {
     let all = cx.handler.base.services().catalog.view().scan::<Connectors>(&cx.id())?.into_iter();
-    let live = all.filter(|(_, own)| deleted_at(own).is_none());
-    Ok(live.map(|(_, own)| (own.name.clone(), own)).collect())
+    let live = all.filter(|(_, connector)| deleted_at(connector).is_none());
+    Ok(live.map(|(_, connector)| (connector.name.clone(), connector)).collect())
 }
 
 fn reference(name: &str, field: &str) -> Reference {
     Reference::named(&[KIND, name, field])
 }
 
-fn describe(cx: Context<'_>, own: &Connector) -> Result<Source, Error> {
-    let mut config: Map<String, Value> = serde_json::from_str(&own.config_json).unwrap_or_default();
-    for field in cx.handler.connectors.kind(&own.kind)?.secret_keys() {
-        if config.remove(*field).is_some() || secrets::stored(cx, own.id, field)?.is_some() {
-            config.insert((*field).to_owned(), json!(reference(&own.name, field)));
+fn describe(cx: Context<'_>, connector: &Connector) -> Result<Source, Error> {
+    let mut config: Map<String, Value> = serde_json::from_str(&connector.config_json).unwrap_or_default();
+    for field in cx.handler.connectors.kind(&connector.kind)?.secret_keys() {
+        if config.remove(*field).is_some() || secrets::stored(cx, connector.id, field)?.is_some() {
+            config.insert((*field).to_owned(), json!(reference(&connector.name, field)));
         }
     }
-    let paused = own.status == ConnectorStatus::Paused;
-    Ok(Source { kind: own.kind.clone(), renamed_from: RenamedFrom::default(), paused, config })
+    let paused = connector.status == ConnectorStatus::Paused;
+    Ok(Source { kind: connector.kind.clone(), renamed_from: RenamedFrom::default(), paused, config })
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     cx.permit(Action::ReadConnectors)?;
     let mut all = BTreeMap::new();
     let mut used = BTreeSet::new();
-    for (name, own) in read(cx)?.into_iter().filter(|(_, own)| !own.reads_uploads()) {
-        let mut source = describe(cx, &own)?;
+    for (name, connector) in read(cx)?.into_iter().filter(|(_, connector)| !connector.reads_uploads()) {
+        let mut source = describe(cx, &connector)?;
         for value in source.config.values_mut() {
             if let Some(reference) = Reference::of(value) {
                 *value = json!(reference.unique(&mut used));
@@ -104,20 +104,20 @@ pub(crate) async fn plan<'a>(
     names.retain(|name| !renamed.contains_key(name));
     let omitted = stored.extract_if(.., |name, _| !declared.contains_key(name)).collect();
     let mut pruned: BTreeMap<String, Connector> = cx.pruned(KIND, omitted);
-    pruned.retain(|_, own| !own.reads_uploads());
+    pruned.retain(|_, connector| !connector.reads_uploads());
     // A deletion loses a position, so it comes last unless its place is needed.
     let needs_room = !pruned.is_empty() && !has_room(cx, &declared, &stored);
     let phase = if needs_room { Phase::After } else { Phase::Last };
-    for (name, own) in &pruned {
+    for (name, pruned_connector) in &pruned {
         cx.permit(Action::ManageConnectors)?;
         let notes = vec!["its tables and their rows are kept".to_owned()];
-        let change = Change::of(KIND, name, [Some(&describe(cx, own)?), None], notes)?;
+        let change = Change::of(KIND, name, [Some(&describe(cx, pruned_connector)?), None], notes)?;
         let tenant = cx.tenant();
-        let connector = own.id.to_string();
+        let connector = pruned_connector.id.to_string();
         let r = pb::DeleteConnectorRequest { tenant, connector, ..Default::default() };
         steps.add(phase, change, cx.handler.connectors.delete_connector(cx.request(r)));
         if needs_room {
-            steps.rehearse(Command::DeleteConnector { tenant: cx.id(), connector: own.id });
+            steps.rehearse(Command::DeleteConnector { tenant: cx.id(), connector: pruned_connector.id });
         }
         names.remove(name);
     }
@@ -220,12 +220,12 @@ fn inherit(config: &mut Map<String, Value>, old: &Source) {
     }
     // The newest record of a stream is that at the connector's creation.
     let is_time =
-        |start: &&Value| start.as_str().is_some_and(|own| own.starts_with(char::is_numeric));
+        |start: &&Value| start.as_str().is_some_and(|text| text.starts_with(char::is_numeric));
     if old.kind == SourceKind::Kinesis.name()
-        && config.get("start").is_some_and(|own| own == "newest")
+        && config.get("start").is_some_and(|start| start == "newest")
     {
         config.extend(
-            old.config.get("start").filter(is_time).map(|own| ("start".to_owned(), own.clone())),
+            old.config.get("start").filter(is_time).map(|start| ("start".to_owned(), start.clone())),
         );
     }
 }
@@ -238,7 +238,7 @@ async fn plan_one<'a>(
     steps: &mut Steps<'a>,
 ) -> Result<(), Error> {
     let kind = cx.handler.connectors.kind(&new.kind)?;
-    let before = old.as_ref().map(|own| describe(cx, own)).transpose()?;
+    let before = old.as_ref().map(|connector| describe(cx, connector)).transpose()?;
     match &before {
         Some(before) if before.kind != new.kind => {
             return Err(invalid(format!(
@@ -251,11 +251,11 @@ async fn plan_one<'a>(
     }
     let mut resolved = Vec::new();
     for field in kind.secret_keys() {
-        if let Some(declared) = new.config.remove(*field).filter(|own| !own.is_null()) {
+        if let Some(declared) = new.config.remove(*field).filter(|value| !value.is_null()) {
             resolved.push(resolve(cx, old.as_ref(), field, declared)?);
         }
     }
-    if let Some((key, _)) = new.config.iter().find(|(_, own)| has_reference(own)) {
+    if let Some((key, _)) = new.config.iter().find(|(_, value)| has_reference(value)) {
         return Err(invalid(format!("{key} is not stored as a secret; use a variable")));
     }
     let mut config = Value::Object(new.config);
@@ -270,8 +270,8 @@ async fn plan_one<'a>(
         }
     }
     let is_configured =
-        notes.is_empty() && before.as_ref().is_some_and(|own| own.config == new.config);
-    let is_paused = before.as_ref().is_some_and(|own| own.paused);
+        notes.is_empty() && before.as_ref().is_some_and(|source| source.config == new.config);
+    let is_paused = before.as_ref().is_some_and(|source| source.paused);
     let Some(change) = Change::of(KIND, name, [before.as_ref(), Some(&new)], notes)? else {
         return Ok(());
     };
@@ -292,7 +292,7 @@ async fn plan_one<'a>(
             }
             cx.handler.connectors.keep_secrets(&**kind, old, &mut whole, false)?;
         }
-        if let Some(lost) = resolved.iter().find(|own| whole.get(own.field).is_none()) {
+        if let Some(lost) = resolved.iter().find(|secret| whole.get(secret.field).is_none()) {
             return Err(lost.needed.clone());
         }
         cx.handler
@@ -312,7 +312,7 @@ async fn plan_one<'a>(
     let write = Write {
         name: name.to_owned(),
         kind: SourceKind::named(&new.kind).map(convert::connector_kind).unwrap_or_default(),
-        version: old.map(|own| own.version),
+        version: old.map(|connector| connector.version),
         config: (!is_configured).then_some(config),
         resolved,
         pauses: (new.paused != is_paused).then_some(new.paused),

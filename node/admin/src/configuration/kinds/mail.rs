@@ -93,8 +93,8 @@ pub(crate) fn plan<'a>(
     };
     cx.permit(Action::ManageMail)?;
     let reference = declared.password.clone();
-    let given = message(declared);
-    let record = server::parse(&given).map_err(|e| within(FILE, e))?;
+    let settings = message(declared);
+    let record = server::parse(&settings).map_err(|e| within(FILE, e))?;
     let kept = old.filter(|(old, _)| server::is_same_account(old, &record));
     let kept = kept.map(|(_, password)| password).filter(|password| !password.is_empty());
     let password = reference.map(|name| name.value(cx, Action::ManageMail, kept.as_deref()));
@@ -106,7 +106,7 @@ pub(crate) fn plan<'a>(
     {
         let r = pb::SetMailServerRequest {
             tenant: cx.tenant(),
-            server: Some(given),
+            server: Some(settings),
             password: Some(password),
             ..Default::default()
         };

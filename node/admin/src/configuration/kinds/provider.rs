@@ -45,42 +45,42 @@ struct Provider {
 }
 
 fn describe(of: &Registration) -> Provider {
-    let own: IdentityProvider = of.provider.clone();
+    let provider: IdentityProvider = of.provider.clone();
     Provider {
-        issuer: own.issuer,
-        client_id: own.client_id,
+        issuer: provider.issuer,
+        client_id: provider.client_id,
         client_secret: of.secret.as_ref().map(|_| Reference::named(&["sso_client_secret"])),
-        scopes: own.scopes,
-        groups_claim: own.groups_claim,
-        default_roles: ordered(own.default_roles),
-        roles: own.roles.into_iter().map(|(group, roles)| (group, ordered(roles))).collect(),
-        max_ttl_seconds: own.max_ttl_seconds,
-        trust_email: own.trust_email,
-        domains: own.options.domains,
-        email_claim: own.options.email_claim.unwrap_or_default(),
-        keep_roles: own.options.keeps_roles,
-        console_url: own.options.console_url.unwrap_or_default(),
+        scopes: provider.scopes,
+        groups_claim: provider.groups_claim,
+        default_roles: ordered(provider.default_roles),
+        roles: provider.roles.into_iter().map(|(group, roles)| (group, ordered(roles))).collect(),
+        max_ttl_seconds: provider.max_ttl_seconds,
+        trust_email: provider.trust_email,
+        domains: provider.options.domains,
+        email_claim: provider.options.email_claim.unwrap_or_default(),
+        keep_roles: provider.options.keeps_roles,
+        console_url: provider.options.console_url.unwrap_or_default(),
     }
 }
 
-fn message(own: Provider) -> pb::IdentityProvider {
+fn message(provider: Provider) -> pb::IdentityProvider {
     let mapping = |(provider_group, roles): (String, Vec<Role>)| pb::GroupMapping {
         provider_group,
         roles: codes(&roles),
     };
     pb::IdentityProvider {
-        issuer: own.issuer,
-        client_id: own.client_id,
-        scopes: own.scopes,
-        groups_claim: own.groups_claim,
-        default_roles: codes(&own.default_roles),
-        mappings: own.roles.into_iter().map(mapping).collect(),
-        max_ttl_seconds: own.max_ttl_seconds,
-        trust_email: own.trust_email,
-        domains: own.domains,
-        email_claim: own.email_claim,
-        keep_roles: own.keep_roles,
-        console_url: own.console_url,
+        issuer: provider.issuer,
+        client_id: provider.client_id,
+        scopes: provider.scopes,
+        groups_claim: provider.groups_claim,
+        default_roles: codes(&provider.default_roles),
+        mappings: provider.roles.into_iter().map(mapping).collect(),
+        max_ttl_seconds: provider.max_ttl_seconds,
+        trust_email: provider.trust_email,
+        domains: provider.domains,
+        email_claim: provider.email_claim,
+        keep_roles: provider.keep_roles,
+        console_url: provider.console_url,
         ..Default::default()
     }
 }
@@ -90,7 +90,7 @@ pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     cx.handler
         .identity
         .registration(cx.id())?
-        .map_or(Ok(()), |own| files.put_yaml(FILE, &describe(&own)))
+        .map_or(Ok(()), |registration| files.put_yaml(FILE, &describe(&registration)))
 }
 
 pub(crate) async fn plan<'a>(
@@ -124,14 +124,14 @@ pub(crate) async fn plan<'a>(
         return Ok(());
     };
     let reference = declared.client_secret.clone();
-    let given = message(declared);
-    let provider = parse(given.clone()).map_err(|e| within(FILE, e))?;
+    let settings = message(declared);
+    let provider = parse(settings.clone()).map_err(|e| within(FILE, e))?;
     // A stored secret must never be sent to another provider.
     let kept = old.as_ref().filter(|old| {
         old.provider.issuer == provider.issuer && old.provider.client_id == provider.client_id
     });
     let kept = kept.and_then(|old| old.secret.as_deref());
-    let secret = reference.map(|own| own.value(cx, Action::ManageUsers, kept)).transpose()?;
+    let secret = reference.map(|reference| reference.value(cx, Action::ManageUsers, kept)).transpose()?;
     let is_rotated = kept.is_some() && secret.is_some() && kept != secret.as_deref();
     let notes = Vec::from_iter(is_rotated.then(|| "client_secret changes".to_owned()));
     let new =
@@ -145,7 +145,7 @@ pub(crate) async fn plan<'a>(
     cx.handler.logins.oidc.check(&new).await.map_err(|e| within(FILE, e))?;
     let r = pb::SetIdentityProviderRequest {
         tenant: cx.tenant(),
-        provider: Some(given),
+        provider: Some(settings),
         client_secret: Some(new.secret.unwrap_or_default()),
         ..Default::default()
     };

@@ -82,8 +82,8 @@ impl Mail {
             Day::Number(number) => number.to_string(),
             Day::Name(name) => name.clone(),
         };
-        let given = pb::MailSchedule { every: self.every.clone(), day, time: self.time.clone() };
-        Ok((schedule::parse(&given)?, directory.recipients(&self.to)?))
+        let timing = pb::MailSchedule { every: self.every.clone(), day, time: self.time.clone() };
+        Ok((schedule::parse(&timing)?, directory.recipients(&self.to)?))
     }
 }
 
@@ -132,13 +132,13 @@ fn describe(
         pairs.push((REPORT_TITLE.to_owned(), report.title.clone()));
     }
     // A watch whose webhook was deleted sends nothing.
-    let watch = watch.and_then(|own| {
+    let watch = watch.and_then(|watch| {
         Some(Alert {
-            webhook: own.webhook.clone()?,
-            above: own.above.clone().unwrap_or_default(),
-            below: own.below.clone().unwrap_or_default(),
-            weekly: own.is_weekly,
-            current_period: own.is_current,
+            webhook: watch.webhook.clone()?,
+            above: watch.above.clone().unwrap_or_default(),
+            below: watch.below.clone().unwrap_or_default(),
+            weekly: watch.is_weekly,
+            current_period: watch.is_current,
         })
     });
     if let Ok(Some(Saved::Own(report))) = Saved::parse(&bookmark.address) {
@@ -179,7 +179,7 @@ fn read(cx: Context<'_>) -> Result<BTreeMap<String, Stored>, Error> {
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
-    let all = read(cx)?.into_iter().map(|(name, own)| (name, own.shown));
+    let all = read(cx)?.into_iter().map(|(name, stored)| (name, stored.shown));
     files.put_yaml(FILE, &BTreeMap::from_iter(all))
 }
 

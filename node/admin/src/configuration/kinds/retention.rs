@@ -72,8 +72,8 @@ async fn expired(cx: Context<'_>, policy: Retention) -> Result<Vec<pb::ExpiredDa
     let tenant = cx.tenant();
     let change = policy.message();
     let r = pb::ExpireDataRequest { tenant, change, dry_run: true, ..Default::default() };
-    let found = Box::pin(cx.handler.lake.expire_data(cx.request(r))).await?;
-    Ok(if policy.enabled { found.tables } else { Vec::new() })
+    let expiry = Box::pin(cx.handler.lake.expire_data(cx.request(r))).await?;
+    Ok(if policy.enabled { expiry.tables } else { Vec::new() })
 }
 
 pub(crate) async fn plan<'a>(
@@ -81,12 +81,12 @@ pub(crate) async fn plan<'a>(
     files: &mut Files,
     steps: &mut Steps<'a>,
 ) -> Result<(), Error> {
-    let Some(given) = files.take_yaml::<Mapping>(FILE)? else { return Ok(()) };
+    let Some(declared) = files.take_yaml::<Mapping>(FILE)? else { return Ok(()) };
     let old = read(cx)?;
     let fault = |e: serde_yaml_ng::Error| invalid(format!("{FILE}: {e}"));
     // An omitted field keeps its value.
     let mut all: Mapping = serde_yaml_ng::from_str(&yaml(&old)?).map_err(fault)?;
-    all.extend(given);
+    all.extend(declared);
     let mut new: Retention = serde_yaml_ng::from_value(all.into()).map_err(fault)?;
     new.expire_current_rows &= new.silver_days > 0;
     let Some(change) = Change::of("retention", "", [Some(&old), Some(&new)], Vec::new())? else {
@@ -95,15 +95,15 @@ pub(crate) async fn plan<'a>(
     cx.permit(Action::ManageRetention)?;
     let due = expired(cx, new).await.map_err(|e| within(FILE, e))?;
     let already = expired(cx, old).await?;
-    for own in due.iter().filter(|own| own.rows > 0 || own.files > 0) {
+    for expired in due.iter().filter(|expired| expired.rows > 0 || expired.files > 0) {
         let covers = |was: &pb::ExpiredData| {
-            was.table == own.table && was.rows >= own.rows && was.files >= own.files
+            was.table == expired.table && was.rows >= expired.rows && was.files >= expired.files
         };
         if !already.iter().any(covers) {
             return Err(invalid(format!(
                 "{FILE}: these periods would delete data of {} at once; if that is intended, set \
                  them with `lakewright retention`",
-                own.table
+                expired.table
             )));
         }
     }

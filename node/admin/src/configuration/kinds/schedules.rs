@@ -31,12 +31,12 @@ struct Timing {
 fn read(cx: Context<'_>) -> Result<BTreeMap<String, Timing>, Error> {
     cx.permit(Action::ReadConnectors)?;
     let mut all = BTreeMap::new();
-    for (name, of) in connectors::read(cx)?.into_iter().filter(|(_, own)| !own.reads_uploads()) {
-        if let Some(own) =
+    for (name, of) in connectors::read(cx)?.into_iter().filter(|(_, connector)| !connector.reads_uploads()) {
+        if let Some(schedule) =
             cx.handler.base.services().catalog.view().get::<Schedules>(&(cx.id(), of.id))?
         {
-            let jitter_seconds = (own.jitter_us / 1_000_000) as u64;
-            all.insert(name, Timing { cron: own.cron, zone: own.zone, jitter_seconds });
+            let jitter_seconds = (schedule.jitter_us / 1_000_000) as u64;
+            all.insert(name, Timing { cron: schedule.cron, zone: schedule.zone, jitter_seconds });
         }
     }
     Ok(all)

@@ -42,18 +42,18 @@ struct Target {
     secret: Option<Reference>,
 }
 
-fn describe(own: &Sink, has_secret: bool) -> Target {
-    let kind = match own.kind {
+fn describe(sink: &Sink, has_secret: bool) -> Target {
+    let kind = match sink.kind {
         SinkKind::Pgvector => Store::Pgvector,
         SinkKind::OpenSearch => Store::Opensearch,
         SinkKind::Pinecone => Store::Pinecone,
     };
-    let secret = has_secret.then(|| Reference::named(&[KIND, &own.name]));
+    let secret = has_secret.then(|| Reference::named(&[KIND, &sink.name]));
     Target {
-        index: own.index.clone(),
+        index: sink.index.clone(),
         kind,
-        url: own.url.clone(),
-        target: own.target.clone(),
+        url: sink.url.clone(),
+        target: sink.target.clone(),
         secret,
     }
 }
@@ -68,9 +68,9 @@ fn read(cx: Context<'_>) -> Result<BTreeMap<String, Stored>, Error> {
     cx.permit(Action::ReadConnectors)?;
     let sinks = cx.handler.base.services().catalog.view().scan::<Sinks>(&cx.id())?;
     let mut all = BTreeMap::new();
-    for ((_, name), own) in sinks {
-        let secret = secrets::stored(cx, own.id, Sink::SECRET)?.map(|own| own.text);
-        all.insert(name, Stored { shown: describe(&own, secret.is_some()), secret });
+    for ((_, name), sink) in sinks {
+        let secret = secrets::stored(cx, sink.id, Sink::SECRET)?.map(|secret| secret.text);
+        all.insert(name, Stored { shown: describe(&sink, secret.is_some()), secret });
     }
     Ok(all)
 }
@@ -79,7 +79,7 @@ pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     let mut all = BTreeMap::new();
     let mut used = BTreeSet::new();
     for (name, Stored { mut shown, .. }) in read(cx)? {
-        shown.secret = shown.secret.map(|own| own.unique(&mut used));
+        shown.secret = shown.secret.map(|reference| reference.unique(&mut used));
         all.insert(name, shown);
     }
     files.put_yaml(FILE, &all)
@@ -126,7 +126,7 @@ async fn plan_one<'a>(
     // A stored secret must never be sent to another address.
     let kept = old.as_ref().filter(|old| old.shown.kind == new.kind && old.shown.url == new.url);
     let kept = kept.and_then(|old| old.secret.as_deref());
-    let secret = new.secret.map(|own| own.value(cx, Action::ManageConnectors, kept)).transpose()?;
+    let secret = new.secret.map(|reference| reference.value(cx, Action::ManageConnectors, kept)).transpose()?;
     let is_rotated = kept.is_some() && secret.is_some() && kept != secret.as_deref();
     let kind = match new.kind {
         Store::Pgvector => pb::SinkKind::Pgvector,
@@ -144,7 +144,7 @@ async fn plan_one<'a>(
         ..Default::default()
     };
     let sink = record(cx.id(), &r)?;
-    let before = old.map(|own| own.shown);
+    let before = old.map(|stored| stored.shown);
     let after = describe(&sink, !r.secret.is_empty());
     let notes = Vec::from_iter(is_rotated.then(|| "secret changes".to_owned()));
     let Some(change) = Change::of(KIND, name, [before.as_ref(), Some(&after)], notes)? else {

@@ -55,7 +55,7 @@ pub(super) fn read(cx: Context<'_>) -> Result<Vec<User>, Error> {
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     cx.permit(Action::ReadUsers)?;
     let all = read(cx)?;
-    files.put_yaml(FILE, &BTreeMap::from_iter(all.iter().map(|own| (&own.email, describe(own)))))
+    files.put_yaml(FILE, &BTreeMap::from_iter(all.iter().map(|user| (&user.email, describe(user)))))
 }
 
 /// Returns the users as they will be.
@@ -71,8 +71,8 @@ pub(crate) fn plan<'a>(
     let mut listed = BTreeSet::new();
     for (email, account) in declared {
         let fault = |e| within(&format!("user {email}"), e);
-        let exact = all.iter().position(|own| own.email == email);
-        let at = match exact.or(all.iter().position(|own| is_same_address(&own.email, &email))) {
+        let exact = all.iter().position(|user| user.email == email);
+        let at = match exact.or(all.iter().position(|user| is_same_address(&user.email, &email))) {
             Some(at) => at,
             None => {
                 all.push(new_user(cx.id(), &email, "", Vec::new()).map_err(fault)?);

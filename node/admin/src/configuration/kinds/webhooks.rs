@@ -89,21 +89,21 @@ fn normalized(url: String) -> String {
     url.parse::<Url>().map_or(url, String::from)
 }
 
-fn open(cx: Context<'_>, own: Webhook) -> Result<Resolved, Error> {
+fn open(cx: Context<'_>, webhook: Webhook) -> Result<Resolved, Error> {
     let secret =
-        cx.handler.base.services().secrets.open_webhook(own.tenant_id, &own.name, &own.secret)?;
-    let (format, url, secret) = match own.format {
-        WebhookFormat::Alerts => (Format::Alerts, own.url, secret),
-        WebhookFormat::OpenLineage => (Format::Openlineage, own.url, secret),
+        cx.handler.base.services().secrets.open_webhook(webhook.tenant_id, &webhook.name, &webhook.secret)?;
+    let (format, url, secret) = match webhook.format {
+        WebhookFormat::Alerts => (Format::Alerts, webhook.url, secret),
+        WebhookFormat::OpenLineage => (Format::Openlineage, webhook.url, secret),
         WebhookFormat::Slack => (Format::Slack, secret, String::new()),
         WebhookFormat::Teams => (Format::Teams, secret, String::new()),
     };
-    Ok(Resolved { url: normalized(url), format, kinds: own.kinds.into_iter().collect(), secret })
+    Ok(Resolved { url: normalized(url), format, kinds: webhook.kinds.into_iter().collect(), secret })
 }
 
 fn read(cx: Context<'_>) -> Result<BTreeMap<String, Resolved>, Error> {
     let all = cx.handler.base.services().catalog.view().scan::<Webhooks>(&cx.id())?;
-    all.into_iter().map(|((_, name), own)| Ok((name, open(cx, own)?))).collect()
+    all.into_iter().map(|((_, name), webhook)| Ok((name, open(cx, webhook)?))).collect()
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
@@ -111,13 +111,13 @@ pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     cx.permit(Action::ReadAlerts).or_else(|_| cx.permit(Action::ManageUsers))?;
     let mut all = BTreeMap::new();
     let mut used = BTreeSet::new();
-    for (name, own) in read(cx)? {
-        let mut hook = own.describe(&name);
+    for (name, resolved) in read(cx)? {
+        let mut hook = resolved.describe(&name);
         if let Address::Secret(url) = hook.url {
             hook.url = Address::Secret(url.unique(&mut used));
         }
-        hook.signing_secret = hook.signing_secret.map(|own| own.unique(&mut used));
-        hook.api_key = hook.api_key.map(|own| own.unique(&mut used));
+        hook.signing_secret = hook.signing_secret.map(|reference| reference.unique(&mut used));
+        hook.api_key = hook.api_key.map(|reference| reference.unique(&mut used));
         all.insert(name, hook);
     }
     files.put_yaml(FILE, &all)
@@ -155,17 +155,17 @@ pub(crate) fn plan<'a>(
             all.insert(name, new);
         }
     }
-    all.retain(|_, own| own.format != Format::Openlineage && own.kinds.contains(watches::KIND));
+    all.retain(|_, webhook| webhook.format != Format::Openlineage && webhook.kinds.contains(watches::KIND));
     Ok(all.into_keys().collect())
 }
 
 fn resolve(cx: Context<'_>, hook: Hook, old: Option<&Resolved>) -> Result<Resolved, Error> {
     let Hook { url, format, kinds, signing_secret, api_key } = hook;
     let url = normalized(match url {
-        Address::Secret(own) => {
+        Address::Secret(reference) => {
             // The URL of a chat is encrypted, and another format would show it.
             let kept = old.filter(|old| old.format == format);
-            own.value(cx, WRITES, kept.map(|old| old.url.as_str()))?
+            reference.value(cx, WRITES, kept.map(|old| old.url.as_str()))?
         }
         Address::Plain(_) if matches!(format, Format::Slack | Format::Teams) => {
             return Err(invalid(format!("url: {NOT_A_VALUE}")));
@@ -178,8 +178,8 @@ fn resolve(cx: Context<'_>, hook: Hook, old: Option<&Resolved>) -> Result<Resolv
         .filter(|old| format == Format::Alerts || old.url == url)
         .map(|old| old.secret.as_str());
     let secret = match (format, signing_secret, api_key) {
-        (Format::Alerts, Some(own), None) | (Format::Openlineage, None, Some(own)) => {
-            own.value(cx, WRITES, kept)?
+        (Format::Alerts, Some(reference), None) | (Format::Openlineage, None, Some(reference)) => {
+            reference.value(cx, WRITES, kept)?
         }
         (Format::Alerts, None, None) if old.is_some() && kept.is_none() => {
             return Err(invalid("the format alerts needs a signing_secret"));

@@ -135,11 +135,11 @@ impl AlterHandler {
     }
 
     /// Reads a table again, and checks that it can be changed.
-    fn target(&self, known: &Table) -> Result<Target, Error> {
+    fn target(&self, listed_table: &Table) -> Result<Target, Error> {
         let catalog = &self.base.services().catalog;
-        let table = catalog.view().table(known.id)?;
-        let shown = format!("{}.{}", known.layer, known.name);
-        if table.name != known.name {
+        let table = catalog.view().table(listed_table.id)?;
+        let shown = format!("{}.{}", listed_table.layer, listed_table.name);
+        if table.name != listed_table.name {
             return Err(conflict(format!("{shown} has been renamed to {}", table.name)));
         }
         let Some((pack, changes)) = self.base.defining_pack(&table)?.zip(table.changes) else {

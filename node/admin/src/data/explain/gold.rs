@@ -84,8 +84,8 @@ impl ExplainHandler {
         let key: Vec<usize> =
             key.iter().filter_map(|(column, _)| columns.iter().position(|c| c == column)).collect();
         let key = row.project(&key).map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
-        let found = match self.contributing(table, &build, false, &key, r).await {
-            Ok(found) => found,
+        let contributions = match self.contributing(table, &build, false, &key, r).await {
+            Ok(contributions) => contributions,
             // The snapshot's files may have expired.
             Err(e) => {
                 tracing::info!(
@@ -112,7 +112,7 @@ impl ExplainHandler {
             value_json: cell(&row, &r.column)?,
             made_by,
             mart: Some(message(status)),
-            ..found
+            ..contributions
         })
     }
 
@@ -120,13 +120,13 @@ impl ExplainHandler {
     fn build_of(&self, table: &Table, date: &str) -> Result<(GoldBuild, u64), Error> {
         let view = self.base.services().catalog.view();
         let builds = view.scan::<GoldBuilds>(&table.id).map_err(Error::from)?;
-        let found = if date.is_empty() {
+        let dated_build = if date.is_empty() {
             builds.into_iter().next_back()
         } else {
             builds.into_iter().find(|(_, b)| day_text(b.date) == date)
         };
         let version = view.version()?;
-        found.map(|(_, b)| (b, version)).ok_or_else(|| {
+        dated_build.map(|(_, b)| (b, version)).ok_or_else(|| {
             not_found(format_args!(
                 "rows of {}.{} as of {}",
                 table.layer,
@@ -148,7 +148,7 @@ impl ExplainHandler {
         let column = r.column.as_str();
         let limit = r.limit as usize;
         let (session, mart) = self.base.engine().session_of_build(table, build, is_current)?;
-        let found = match &mart.explain {
+        let explanation = match &mart.explain {
             Some(sql) => {
                 let planned = session.plan(sql).await?.bind_row(key, &mart.grain)?;
                 self.rows_and_sources(&session, planned, (column, None), limit).await?
@@ -159,7 +159,7 @@ impl ExplainHandler {
                 self.sources(&session, traced).await?
             }
         };
-        Ok(pb::ExplainResponse { contributing_now: is_current, ..found })
+        Ok(pb::ExplainResponse { contributing_now: is_current, ..explanation })
     }
 }
 

@@ -10,10 +10,10 @@ use serde_json::Value;
 /// Removes the rows and records of other tables, and names those tables in a notice.
 pub(super) fn granted(
     reader: &QuerySession,
-    mut found: pb::ExplainResponse,
+    mut explanation: pb::ExplainResponse,
 ) -> pb::ExplainResponse {
     if reader.rights().is_none() {
-        return found;
+        return explanation;
     }
     let mut hidden = BTreeSet::new();
     let mut is_shown = |table: &str| {
@@ -22,16 +22,16 @@ pub(super) fn granted(
         hidden.extend((!is_granted).then(|| format!("{schema}.{name}")));
         is_granted
     };
-    found.sources.retain(|source| is_shown(&source.table));
+    explanation.sources.retain(|source| is_shown(&source.table));
     // A Silver row lists the steps of its lookup. A row that names no table is the subject's own.
-    let field = if found.origin.is_some() { "table" } else { "_table" };
-    found.contributing_json.retain(|row| {
+    let field = if explanation.origin.is_some() { "table" } else { "_table" };
+    explanation.contributing_json.retain(|row| {
         serde_json::from_str::<Value>(row)
             .is_ok_and(|row| row[field].as_str().is_none_or(&mut is_shown))
     });
     if !hidden.is_empty() {
         let tables = Vec::from_iter(hidden).join(", ");
-        found.notices.insert(0, format!("the rows of these tables are hidden from you: {tables}"));
+        explanation.notices.insert(0, format!("the rows of these tables are hidden from you: {tables}"));
     }
-    found
+    explanation
 }

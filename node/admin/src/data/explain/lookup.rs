@@ -30,10 +30,10 @@ impl ExplainHandler {
             return Ok(Vec::new());
         };
         let field = entity.fields().iter().find(|f| f.name == column);
-        let Some(FieldSource::Lookup(lookup, theirs)) = field.map(|f| &f.source) else {
+        let Some(FieldSource::Lookup(lookup, source_column)) = field.map(|f| &f.source) else {
             return Ok(Vec::new());
         };
-        if entity.of_record(column).is_some_and(|own| row.has(&own.name, 0)) {
+        if entity.of_record(column).is_some_and(|record_field| row.has(&record_field.name, 0)) {
             // The value came from the row's source record.
             return Ok(Vec::new());
         }
@@ -46,16 +46,16 @@ impl ExplainHandler {
         for (i, step) in lookup.steps.iter().enumerate() {
             from.push(format!("silver.{} AS s{i}", quote::identifier(&step.table)));
             columns.push(format!("s{i}._key_scope AS scope{i}, s{i}._source_key AS key{i}"));
-            for (other, ours) in &step.on {
+            for (other, local_column) in &step.on {
                 let other = format!("s{i}.{}", quote::identifier(other));
                 places.push(match i.checked_sub(1) {
-                    Some(before) => format!("{other} = s{before}.{}", quote::identifier(ours)),
-                    None => format!("{other} = {}", quote::literal(&row.text(ours, 0)?)),
+                    Some(before) => format!("{other} = s{before}.{}", quote::identifier(local_column)),
+                    None => format!("{other} = {}", quote::literal(&row.text(local_column, 0)?)),
                 });
             }
         }
         let last = lookup.steps.len().saturating_sub(1);
-        columns.push(format!("s{last}.{} AS value", quote::identifier(theirs)));
+        columns.push(format!("s{last}.{} AS value", quote::identifier(source_column)));
         let mut order: Vec<String> = lookup
             .latest
             .iter()
@@ -75,26 +75,26 @@ impl ExplainHandler {
         tracing::debug!(%tenant, sql, "explaining a lookup");
         let mut out = Vec::new();
         for batch in session.collect(&sql).await? {
-            for mut found in json(&batch)? {
+            for mut joined_row in json(&batch)? {
                 for (i, step) in lookup.steps.iter().enumerate() {
                     let to_json = |value: &str| {
                         to_raw_value(value)
                             .map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))
                     };
-                    let mut one = Cells::from([(
+                    let mut step_cells = Cells::from([(
                         "table".to_owned(),
                         to_json(&format!("silver.{}", step.table))?,
                     )]);
                     let mut take = |name: &str, from: &str| {
-                        found.remove(from).and_then(|value| one.insert(name.to_owned(), value))
+                        joined_row.remove(from).and_then(|value| step_cells.insert(name.to_owned(), value))
                     };
                     take("scope", &format!("scope{i}"));
                     take("key", &format!("key{i}"));
                     if i == last {
                         take("value", "value");
-                        one.insert("column".to_owned(), to_json(theirs)?);
+                        step_cells.insert("column".to_owned(), to_json(source_column)?);
                     }
-                    out.push(text(one)?);
+                    out.push(text(step_cells)?);
                 }
             }
         }

@@ -37,10 +37,10 @@ impl ExplainHandler {
         };
         let definitions = session.definitions_for(model)?;
         let ask = question.bind_to(&definitions)?;
-        let found = session.metric_cell(&ask, &r.column).await?;
-        let mut caveats = session.passport(&found.value).await?.notices;
+        let metric_cell = session.metric_cell(&ask, &r.column).await?;
+        let mut caveats = session.passport(&metric_cell.value).await?.notices;
         caveats.extend(Box::pin(omissions(&session, &ask)).await?);
-        let row = one_batch(session.run(found.value).await?.try_collect().await?)?;
+        let row = one_batch(session.run(metric_cell.value).await?.try_collect().await?)?;
         if row.num_rows() == 0 {
             return Err(not_found(format_args!(
                 "a group of metrics.{model} with {}",
@@ -52,13 +52,13 @@ impl ExplainHandler {
         });
         let total = cell(&row, &r.column)?.trim_matches('"').parse().ok().filter(|_| is_sum);
         let rows =
-            self.rows_and_sources(&session, found.rows, (AMOUNT, total), r.limit as usize).await?;
+            self.rows_and_sources(&session, metric_cell.rows, (AMOUNT, total), r.limit as usize).await?;
         Ok(pb::ExplainResponse {
             table: r.table.clone(),
             row_json: text(json(&row)?.first())?,
             column: r.column.clone(),
             value_json: cell(&row, &r.column)?,
-            made_by: found.definition,
+            made_by: metric_cell.definition,
             question: ask.words(),
             caveats,
             ..rows
@@ -68,14 +68,14 @@ impl ExplainHandler {
 
 /// Returns the request's question about its column.
 fn question(model: &str, r: &pb::ExplainRequest) -> Result<Question, Error> {
-    let given = if r.question.is_empty() {
+    let question = if r.question.is_empty() {
         Some(Question::default())
     } else {
         Question::parse(&r.question)
     };
-    let given = given.filter(|given| given.comparison.is_none() && given.known_at.len() < 2);
-    let given =
-        given.ok_or_else(|| invalid("a trace needs a question about one period and instant"))?;
+    let question = question.filter(|question| question.comparison.is_none() && question.known_at.len() < 2);
+    let question =
+        question.ok_or_else(|| invalid("a trace needs a question about one period and instant"))?;
     let metrics = vec![format!("{model}.{}", r.column.trim_end_matches(MISSING))];
-    Ok(Question { metrics, by: Vec::new(), ..given })
+    Ok(Question { metrics, by: Vec::new(), ..question })
 }

@@ -62,12 +62,12 @@ impl ExplainHandler {
     ) -> Result<pb::ExplainResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::TraceValues)?;
         let reader = self.base.session_of(&caller, None)?;
-        let mut found =
+        let mut explanation =
             Box::pin(self.explain_stored(&caller, &reader, request.into_inner())).await?;
-        if let Some(mart) = &mut found.mart {
+        if let Some(mart) = &mut explanation.mart {
             super::marts::withhold_causes(&caller, mart);
         }
-        Ok(granted::granted(&reader, found))
+        Ok(granted::granted(&reader, explanation))
     }
 
     /// Checks the reader's privilege on the subject, and traces it without restrictions.
@@ -140,18 +140,18 @@ impl ExplainHandler {
             list(&columns),
             quote::identifier(&table.name)
         );
-        let found = one_batch(session.collect(&sql).await?)?;
-        let row = match found.num_rows() {
+        let matching_rows = one_batch(session.collect(&sql).await?)?;
+        let row = match matching_rows.num_rows() {
             0 => {
                 return Err(not_found(format_args!(
                     "a row of silver.{} with the key {key:?}",
                     table.name
                 )));
             }
-            1 => found,
+            1 => matching_rows,
             _ => {
                 let scopes: Vec<String> = (0..2)
-                    .map(|i| Columns(&found).text("_key_scope", i))
+                    .map(|i| Columns(&matching_rows).text("_key_scope", i))
                     .collect::<Result<_, _>>()?;
                 let message = format!(
                     "key {key:?} exists in several scopes, including {}",
@@ -273,9 +273,9 @@ impl ExplainHandler {
             address.offset,
             quote::literal(&table.subject)
         );
-        let found = session.collect(&sql).await?;
+        let batches = session.collect(&sql).await?;
         let flags = row.texts("_flags", 0)?;
-        let Some(batch) = found.iter().find(|b| b.num_rows() > 0) else {
+        let Some(batch) = batches.iter().find(|b| b.num_rows() > 0) else {
             return Ok(pb::RecordVerdict { is_valid: true, flags, ..pb::RecordVerdict::default() });
         };
         let c = Columns(batch);
@@ -378,11 +378,11 @@ pub(crate) fn require_column(table: &Table, columns: &[String], column: &str) ->
     if column.is_empty() || columns.iter().any(|c| c == column) {
         return Ok(());
     }
-    let known = columns.iter().filter(|c| !c.starts_with('_')).map(String::as_str);
-    let near = nearest(column, known.clone());
+    let available = columns.iter().filter(|c| !c.starts_with('_')).map(String::as_str);
+    let near = nearest(column, available.clone());
     // Without a close match, list every column so that the user can choose one.
     let hint = match near.is_empty() {
-        true => format!("available columns: {}", known.collect::<Vec<_>>().join(", ")),
+        true => format!("available columns: {}", available.collect::<Vec<_>>().join(", ")),
         false => format!("did you mean {}?", near.join(" or ")),
     };
     let message =

@@ -44,20 +44,20 @@ impl ExplainHandler {
 
         let limit = row_limit(r.limit) as usize;
         let traced = session.trace_row(&planned, &row, at, limit).await?;
-        let mut found = granted(&session, Box::pin(self.sources(&session, traced)).await?);
-        for source in found.sources.iter_mut().filter(|source| source.through.is_empty()) {
-            let own = inputs.iter().filter(|(table, _)| *table == source.table);
-            source.columns = own.map(|(_, column)| (*column).clone()).collect();
+        let mut explanation = granted(&session, Box::pin(self.sources(&session, traced)).await?);
+        for source in explanation.sources.iter_mut().filter(|source| source.through.is_empty()) {
+            let source_inputs = inputs.iter().filter(|(table, _)| *table == source.table);
+            source.columns = source_inputs.map(|(_, column)| (*column).clone()).collect();
         }
-        found.sources.sort_by_key(|source| source.columns.is_empty());
+        explanation.sources.sort_by_key(|source| source.columns.is_empty());
         if !inputs.is_empty() {
             let names: Vec<String> =
                 inputs.iter().map(|(table, column)| format!("{table}.{column}")).collect();
-            found.made_by = format!("computed from {}", names.join(", "));
+            explanation.made_by = format!("computed from {}", names.join(", "));
         }
         let value = json(&row.project(&[at]).map_err(failed)?)?;
         let value_json = text(value.first().and_then(|cells| cells.values().next()))?;
-        Ok(pb::ExplainResponse { column: column.clone(), value_json, ..found })
+        Ok(pb::ExplainResponse { column: column.clone(), value_json, ..explanation })
     }
 }
 

@@ -69,14 +69,14 @@ impl ExplainHandler {
             Ok(sources) => self.with_records(session, sources).await,
             Err(e) => Err(e),
         };
-        let mut found = listed.unwrap_or_else(|e| {
+        let mut explanation = listed.unwrap_or_else(|e| {
             let notices =
                 vec![format!("the rows could not be traced to their sources: {}", e.message)];
             pb::ExplainResponse { notices, ..pb::ExplainResponse::default() }
         });
-        found.sources_truncated = found.truncated && !truncated;
-        if found.sources_truncated {
-            found.notices.push(format!("only the first {limit} sources are listed"));
+        explanation.sources_truncated = explanation.truncated && !truncated;
+        if explanation.sources_truncated {
+            explanation.notices.push(format!("only the first {limit} sources are listed"));
         }
         let contributing_json = json(&rows)?.into_iter().map(text).collect::<Result<_, _>>()?;
         Ok(pb::ExplainResponse {
@@ -84,7 +84,7 @@ impl ExplainHandler {
             truncated,
             other_rows: largest.others as u64,
             other_amount,
-            ..found
+            ..explanation
         })
     }
 
@@ -97,13 +97,13 @@ impl ExplainHandler {
     ) -> Result<pb::ExplainResponse, Error> {
         let others = traced.others;
         let is_exact = traced.is_exact;
-        let mut found = self.with_records(session, traced).await?;
+        let mut explanation = self.with_records(session, traced).await?;
         if is_exact {
-            found.other_rows = others as u64;
+            explanation.other_rows = others as u64;
         } else if others > 0 {
-            found.notices.push(format!("other rows that are not listed: at least {others}"));
+            explanation.notices.push(format!("other rows that are not listed: at least {others}"));
         }
-        Ok(found)
+        Ok(explanation)
     }
 
     /// Lists the rows of a trace with their source records.
@@ -112,7 +112,7 @@ impl ExplainHandler {
         session: &QuerySession,
         traced: TracedRows,
     ) -> Result<pb::ExplainResponse, Error> {
-        let mut found = pb::ExplainResponse {
+        let mut explanation = pb::ExplainResponse {
             notices: traced.notices,
             truncated: traced.others > 0,
             ..pb::ExplainResponse::default()
@@ -121,9 +121,9 @@ impl ExplainHandler {
             for mut cells in json(&source.row)? {
                 cells.retain(|column, _| !column.starts_with("_address_"));
                 cells.insert("_table".to_owned(), to_raw_value(&source.table).map_err(failed)?);
-                found.contributing_json.push(text(cells)?);
+                explanation.contributing_json.push(text(cells)?);
             }
-            let mut origin = match found.sources.len() < MAX_RECORDS {
+            let mut origin = match explanation.sources.len() < MAX_RECORDS {
                 true => self.source_record(session.tenant(), source.address).await?,
                 false => pb::RecordOrigin {
                     address: source.address.to_string(),
@@ -131,7 +131,7 @@ impl ExplainHandler {
                 },
             };
             origin.payload.truncate(MAX_PAYLOAD);
-            found.sources.push(pb::SourceRow {
+            explanation.sources.push(pb::SourceRow {
                 table: source.table,
                 key: source.key,
                 scope: source.scope,
@@ -140,6 +140,6 @@ impl ExplainHandler {
                 columns: Vec::new(),
             });
         }
-        Ok(found)
+        Ok(explanation)
     }
 }

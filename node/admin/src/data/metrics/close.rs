@@ -196,9 +196,9 @@ impl MetricHandler {
     /// Returns the revisions of a month, oldest first.
     fn closings(&self, tenant: TenantId, month: &str) -> Result<Vec<Closing>, Error> {
         closing::first_day(month)?;
-        let found =
+        let closings =
             self.base.services().catalog.view().scan::<Closings>(&(tenant, month.to_owned()))?;
-        Ok(found.into_iter().map(|(_, closing)| closing).collect())
+        Ok(closings.into_iter().map(|(_, closing)| closing).collect())
     }
 
     fn may_replace(&self, principal: &Principal, closing: &Closing) -> Result<(), Error> {

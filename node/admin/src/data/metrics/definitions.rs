@@ -22,15 +22,15 @@ impl MetricHandler {
         let definitions = self.metric_definitions(&caller, &request.get_ref().model).await?;
         let wanted = &request.get_ref().model;
         if !wanted.is_empty() && definitions.model(wanted).is_none() {
-            let known: Vec<_> = definitions.models.iter().map(|model| &model.name).collect();
-            let message = format!("model {wanted} does not exist{}", suggestion(wanted, &known));
+            let model_names: Vec<_> = definitions.models.iter().map(|model| &model.name).collect();
+            let message = format!("model {wanted} does not exist{}", suggestion(wanted, &model_names));
             return Err(Error::new(ErrorCode::NotFound, message));
         }
         let mut metrics = Vec::new();
         let mut models = Vec::new();
         let session = self.base.listing(&caller)?;
         for model in definitions.models.iter().filter(|m| wanted.is_empty() || m.name == *wanted) {
-            if session.as_ref().is_some_and(|own| own.require_model(&model.name).is_err()) {
+            if session.as_ref().is_some_and(|session| session.require_model(&model.name).is_err()) {
                 continue;
             }
             metrics.extend(model.metrics.iter().map(|metric| metric_message(model, metric)));
@@ -51,7 +51,7 @@ impl MetricHandler {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let definitions = self.metric_definitions(&caller, &request.get_ref().metric).await?;
         let (model, metric) = definitions.metric(&request.get_ref().metric)?;
-        self.base.listing(&caller)?.map_or(Ok(()), |own| own.require_model(&model.name))?;
+        self.base.listing(&caller)?.map_or(Ok(()), |session| session.require_model(&model.name))?;
         Ok(pb::GetMetricResponse {
             metric: Some(metric_message(model, metric)),
             model: Some(model_message(model, &definitions.calendar)),
@@ -120,8 +120,8 @@ pub(crate) fn model_message(model: &Model, calendar: &Calendar) -> pb::MetricMod
     };
     let customer = model.customer.clone();
     pb::MetricModel {
-        customer_name: customer.as_ref().map(|own| own.name.clone()).unwrap_or_default(),
-        customer_key: customer.and_then(|own| own.key).unwrap_or_default(),
+        customer_name: customer.as_ref().map(|customer| customer.name.clone()).unwrap_or_default(),
+        customer_key: customer.and_then(|customer| customer.key).unwrap_or_default(),
         name: model.name.clone(),
         label: model.label.clone().unwrap_or_default(),
         description: model.description.clone(),

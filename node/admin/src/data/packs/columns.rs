@@ -95,8 +95,8 @@ impl PackHandler {
             services.packs.pack(&services.catalog, table.pack.as_deref().unwrap_or_default())?;
         let new = self.pack_or_files(tenant, hash, Vec::new())?;
         let columns = |pack: &Pack| -> Vec<String> {
-            let own = pack.entities().iter().filter(|entity| entity.table() == name);
-            own.flat_map(Entity::fields).map(|def| def.name.clone()).collect()
+            let entities = pack.entities().iter().filter(|entity| entity.table() == name);
+            entities.flat_map(Entity::fields).map(|def| def.name.clone()).collect()
         };
         let mut dropped = columns(&old);
         let remaining = columns(&new.pack);

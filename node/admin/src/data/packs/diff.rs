@@ -94,14 +94,14 @@ impl PackHandler {
         let r = request.into_inner();
         let entity = Some(r.entity.as_str()).filter(|e| !e.is_empty());
         let records = if r.records == 0 { DRIFT_RECORDS } else { r.records };
-        let found =
+        let drifts =
             drift(self.base.services(), self.base.engine(), caller.tenant.id, entity, records)
                 .await;
-        let found = found.map_err(|e| failure("drift check", e))?;
-        if let Some(name) = entity.filter(|_| found.is_empty()) {
+        let drifts = drifts.map_err(|e| failure("drift check", e))?;
+        if let Some(name) = entity.filter(|_| drifts.is_empty()) {
             return Err(not_found(format_args!("entity {name:?} in the tenant's packs")));
         }
-        Ok(pb::GetPackDriftResponse { entities: found.into_iter().map(drift_message).collect() })
+        Ok(pb::GetPackDriftResponse { entities: drifts.into_iter().map(drift_message).collect() })
     }
 }
 

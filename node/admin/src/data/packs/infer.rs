@@ -57,8 +57,8 @@ impl PackHandler {
                 table_names.iter().map(|(stream, _)| stream.clone()).collect()
             }
             true => {
-                let found = source.discover().await.map_err(&unreadable)?;
-                stream_names(self.base.services(), caller.tenant.id, &found)?
+                let discovered = source.discover().await.map_err(&unreadable)?;
+                stream_names(self.base.services(), caller.tenant.id, &discovered)?
             }
         };
         let asked = Nested::parse(&r.nested)?;
@@ -155,7 +155,7 @@ impl PackHandler {
         sampled: &[Table],
         pack: &mut String,
     ) -> Result<Vec<Stored>, Error> {
-        let mut found = Vec::new();
+        let mut pinned_packs = Vec::new();
         for pinned in self.base.engine().packs(tenant)?.iter() {
             for entity in pinned.pack.roots().filter(|entity| entity.is_inferred()) {
                 let name = entity.table();
@@ -173,11 +173,11 @@ impl PackHandler {
                     if entity.name() == pack && pinned.pack.name() == name {
                         name.clone_into(pack);
                     }
-                    found.push(Stored::new(pinned.files.clone(), name, None)?);
+                    pinned_packs.push(Stored::new(pinned.files.clone(), name, None)?);
                 }
             }
         }
-        Ok(found)
+        Ok(pinned_packs)
     }
 
     /// Gives new columns their native types, and keeps the types of stored columns where the

@@ -133,7 +133,7 @@ impl PackHandler {
         let requested = request.get_ref().clone();
         let caller = self.base.caller(&request, &requested.tenant, Action::ReadPacks)?;
         let pinned = self.pinned_version(caller.tenant.id, &requested.pack)?;
-        let pinned = pinned.as_ref().filter(|_| requested.prefer_pinned).map(|own| own.pack.hash());
+        let pinned = pinned.as_ref().filter(|_| requested.prefer_pinned).map(|loaded| loaded.pack.hash());
         let record = self.pack(caller.tenant.id, pinned.unwrap_or(&requested.pack))?;
         let files = record.files.iter().filter(|f| f.path != KEY_REPAIRS && f.path != ADAPTATION);
         let files = files
@@ -183,31 +183,31 @@ impl PackHandler {
     /// Finds a pack available to a tenant by hash, hash prefix or name. A name selects the latest
     /// version.
     pub(crate) fn pack(&self, tenant: TenantId, name: &str) -> Result<Record, Error> {
-        let mut found = self.packs_of(tenant)?;
-        found.retain(|p| p.name == name || (name.len() >= 8 && p.hash.starts_with(name)));
+        let mut matching_packs = self.packs_of(tenant)?;
+        matching_packs.retain(|p| p.name == name || (name.len() >= 8 && p.hash.starts_with(name)));
         // An operation can pin an older version again, or store one that it never pins.
         let current = self.pinned_by_operation(tenant, name)?;
-        found.sort_by_key(|p| match &current {
+        matching_packs.sort_by_key(|p| match &current {
             Some((hash, at)) if *hash == p.hash => p.created_at.max(*at),
             _ if p.is_derived => 0,
             _ => p.created_at,
         });
-        found.pop().ok_or_else(|| not_found(format_args!("pack {name:?}")))
+        matching_packs.pop().ok_or_else(|| not_found(format_args!("pack {name:?}")))
     }
 
     /// Returns the tenant's packs and the shared packs.
     fn packs_of(&self, tenant: TenantId) -> Result<Vec<Record>, Error> {
-        let mut found = Vec::new();
+        let mut packs = Vec::new();
         self.base
             .services()
             .catalog
-            .each::<Packs>(&(), |_, pack| found.push(pack))
+            .each::<Packs>(&(), |_, pack| packs.push(pack))
             .map_err(Error::from)?;
         let system = self.system_tenant()?;
-        found.retain(|p| {
+        packs.retain(|p| {
             p.tenants.contains(&tenant) || system.is_some_and(|s| p.tenants.contains(&s))
         });
-        Ok(found)
+        Ok(packs)
     }
 
     fn system_tenant(&self) -> Result<Option<TenantId>, Error> {
@@ -405,7 +405,7 @@ impl PackHandler {
             faults => return Ok(faults),
         };
         let Some(tenant) = tenant else { return Ok(Ok(pack)) };
-        let mut given = {
+        let mut carried_files = {
             let view = self.base.services().catalog.view();
             let pinned =
                 view.get::<PackPins>(&(tenant, pack.name().to_owned())).map_err(Error::from)?;
@@ -416,20 +416,20 @@ impl PackHandler {
                 .flatten();
             record.map(|p| p.files).unwrap_or_default()
         };
-        let settings = given
+        let settings = carried_files
             .iter()
             .find(|f| f.path == SETTINGS)
             .and_then(|f| pack.settings().inherit(&f.content));
-        given.retain(|f| [RATES, FOLLOWED_RATES, KEY_REPAIRS].contains(&f.path.as_str()));
-        given.retain(|f| f.path != FOLLOWED_RATES || files.iter().all(|own| own.path != RATES));
-        given.extend(settings.map(|content| PackFile { path: SETTINGS.to_owned(), content }));
-        given.retain(|f| files.iter().all(|own| own.path != f.path));
+        carried_files.retain(|f| [RATES, FOLLOWED_RATES, KEY_REPAIRS].contains(&f.path.as_str()));
+        carried_files.retain(|f| f.path != FOLLOWED_RATES || files.iter().all(|sent| sent.path != RATES));
+        carried_files.extend(settings.map(|content| PackFile { path: SETTINGS.to_owned(), content }));
+        carried_files.retain(|f| files.iter().all(|sent| sent.path != f.path));
         let adaptation = adapt::file(&self.base.services().catalog.view(), tenant, &pack)?;
-        if given.is_empty() && adaptation.is_none() {
+        if carried_files.is_empty() && adaptation.is_none() {
             return Ok(Ok(pack));
         }
         files.extend(adaptation);
-        files.extend(given.into_iter().map(|f| pb::PackFile { path: f.path, content: f.content }));
+        files.extend(carried_files.into_iter().map(|f| pb::PackFile { path: f.path, content: f.content }));
         Ok(parse(files))
     }
 }

@@ -128,10 +128,10 @@ impl PackHandler {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let r = request.into_inner();
         let by = self.base.requester(&caller, "", &r)?;
-        let own = path_of(r.metric.split('.').next().unwrap_or_default());
+        let model_path = path_of(r.metric.split('.').next().unwrap_or_default());
         let remove = |old: &LoadedPack| -> Result<Option<Files>, Error> {
             let mut files = old.files.clone();
-            files.retain(|(path, _)| *path != own);
+            files.retain(|(path, _)| *path != model_path);
             if files.len() == old.files.len() {
                 return Err(not_found(format_args!("saved metric {}", r.metric)));
             }

@@ -86,8 +86,8 @@ impl PackHandler {
     }
 
     fn pinned_pack(&self, tenant: TenantId, name: &str) -> Result<Arc<LoadedPack>, Error> {
-        let found = self.pinned_version(tenant, name)?;
-        found.ok_or_else(|| not_found(format_args!("pinned pack {name:?}")))
+        let version = self.pinned_version(tenant, name)?;
+        version.ok_or_else(|| not_found(format_args!("pinned pack {name:?}")))
     }
 
     /// Replaces a version, unless it is no longer pinned.

@@ -34,7 +34,7 @@ pub(crate) fn unsaved(views: &Views) -> Result<Arc<LoadedPack>, Error> {
     // Plans are cached by the pack's hash, which must therefore cover a table that changes.
     let is_outlined = views.records.is_some() && !views.has_changed_tables();
     let pack = if is_outlined { views.outlined().load()? } else { views.load()? };
-    pack.derived(|own| Views { hash: Some(own.pack.hash().to_owned()), ..views.clone() });
+    pack.derived(|derived| Views { hash: Some(derived.pack.hash().to_owned()), ..views.clone() });
     Ok(pack)
 }
 
@@ -152,7 +152,7 @@ impl PackHandler {
     ) -> Result<Vec<pb::PackPlanEntry>, Error> {
         let tenant = proposal.tenant;
         let stored = self.base.views(proposal.tenant)?;
-        let proposed = proposal.views.as_ref().map(|own| Views::of(std::slice::from_ref(own)));
+        let proposed = proposal.views.as_ref().map(|view_pack| Views::of(std::slice::from_ref(view_pack)));
         let views = proposed.unwrap_or_else(|| Arc::clone(&stored));
         if views.all.is_empty() && stored.all.is_empty() {
             return Ok(Vec::new());
@@ -189,8 +189,8 @@ impl PackHandler {
         // A view that is broken already must not block every pack.
         let names = failed.iter().map(|(name, _)| name.clone()).collect();
         let before = self.base.view_session(tenant)?;
-        let known = before.recheck_views(&mut Views::clone(&stored), names).await;
-        let is_new = |(name, _): &(String, Error)| known.iter().all(|(other, _)| other != name);
+        let already_broken = before.recheck_views(&mut Views::clone(&stored), names).await;
+        let is_new = |(name, _): &(String, Error)| already_broken.iter().all(|(other, _)| other != name);
         broken.extend(failed.into_iter().filter(is_new).map(|(name, e)| (name, e.message)));
         broken.sort_by(|a, b| a.0.cmp(&b.0));
         broken.dedup_by(|a, b| a.0 == b.0);
@@ -198,7 +198,7 @@ impl PackHandler {
             refusal(format!("view {name}"), format!("{why}; replace or drop the view first"))
         };
         let mut entries: Vec<_> = broken.into_iter().map(entry).collect();
-        let own = after.for_pack(pack)?;
+        let pack_session = after.for_pack(pack)?;
         // Like a metric, a setting can name what only engineers can change.
         let is_allowed = |name: &str| {
             pack.pack.supplements().any(|(_, supplement)| supplement == name)
@@ -207,10 +207,10 @@ impl PackHandler {
         let is_view = |name: &&str| {
             views.all.contains_key(*name)
                 && !is_allowed(name)
-                && !matches!(own.means_builtin_mart(name), Ok(true))
+                && !matches!(pack_session.means_builtin_mart(name), Ok(true))
         };
         for mart in pack.pack.marts() {
-            let reads = own.relations_in(&mart.sql, None).await.unwrap_or_default();
+            let reads = pack_session.relations_in(&mart.sql, None).await.unwrap_or_default();
             let mut in_gold = reads.iter().filter_map(|read| read.strip_prefix("gold."));
             if let Some(view) = in_gold.find(is_view) {
                 let why = format!("it cannot read view {view}, which an analyst may change");

@@ -89,9 +89,9 @@ impl<'a> Flow<'a> {
         {
             let reach = self.handler.base.services().reach_of(self.tenant)?;
             let Some(region) = files.other_region(&reach).await else { return Ok(outcome) };
-            if let Some(given) = part.config["region"].as_str() {
+            if let Some(configured) = part.config["region"].as_str() {
                 return Ok(Err(format!(
-                    "the bucket is in region {region}, not {given}; omit the region to have it found"
+                    "the bucket is in region {region}, not {configured}; omit the region to have it found"
                 )
                 .into()));
             }

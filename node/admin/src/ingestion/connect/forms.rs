@@ -282,18 +282,18 @@ impl Part {
 
 /// Returns the connectors of a form. Their kinds validate the settings later.
 pub(super) fn parts(
-    given: &pb::SourceSettings,
+    settings: &pb::SourceSettings,
     name: &str,
     tenant: TenantId,
 ) -> Result<Vec<Part>, Error> {
-    let source = given.source.replace('-', "_");
+    let source = settings.source.replace('-', "_");
     let kind = SourceKind::named(&source);
     if kind.is_none() && source != SELLER_NAME {
-        let known = Vec::from_iter(sources().into_iter().map(|(name, _)| name)).join(", ");
-        return Err(invalid(format!("unknown source {:?}; expected one of {known}", given.source)));
+        let available = Vec::from_iter(sources().into_iter().map(|(name, _)| name)).join(", ");
+        return Err(invalid(format!("unknown source {:?}; expected one of {available}", settings.source)));
     }
     let name = if name.is_empty() { source.replace('_', "-") } else { name.to_owned() };
-    let mut config = configuration(given)?;
+    let mut config = configuration(settings)?;
     if config.contains_key("role_arn") {
         config.entry("external_id").or_insert_with(|| external_id(tenant).into());
     }
@@ -301,15 +301,15 @@ pub(super) fn parts(
     Ok(vec![Part { name, kind, config: config.into(), pack: form_of(kind).pack }])
 }
 
-fn configuration(given: &pb::SourceSettings) -> Result<Map<String, Value>, Error> {
-    let mut config: Map<String, Value> = match given.config_json.trim() {
+fn configuration(settings: &pb::SourceSettings) -> Result<Map<String, Value>, Error> {
+    let mut config: Map<String, Value> = match settings.config_json.trim() {
         "" => Map::new(),
         // The parser's message could quote a secret.
         json => serde_json::from_str(json).map_err(|e| {
             invalid(format!("the other settings must be a JSON object; see line {}", e.line()))
         })?,
     };
-    for (key, text) in &given.fields {
+    for (key, text) in &settings.fields {
         let value: Value = match LISTS.contains(&key.as_str()) {
             true => text.split(',').map(str::trim).filter(|item| !item.is_empty()).collect(),
             false => text.as_str().into(),

@@ -112,13 +112,13 @@ impl DeadLetterHandler {
         let mut cursor = Cursor::new(NEWEST_FIRST);
         let mut closed = 0_u64;
         let resolved = loop {
-            let Rows { entries: mut found, keys, has_more } =
+            let Rows { entries: mut letters, keys, has_more } =
                 self.letters(&tenant, &wanted, &cursor, MAX_ADDRESSES).await?;
-            self.mark_letters(&tenant, &mut history, &mut found).await?;
-            close_resolved(self.base.services(), tenant.id, &mut found, &[Accepted, Superseded])
+            self.mark_letters(&tenant, &mut history, &mut letters).await?;
+            close_resolved(self.base.services(), tenant.id, &mut letters, &[Accepted, Superseded])
                 .await?;
-            let open = found.iter().filter(|letter| letter.open).count() as u64;
-            closed += found.iter().filter(|l| !l.open && l.closed_as != REPLAYED).count() as u64;
+            let open = letters.iter().filter(|letter| letter.open).count() as u64;
+            closed += letters.iter().filter(|l| !l.open && l.closed_as != REPLAYED).count() as u64;
             // The closed ones may include those of a dropped table with the same name.
             let at_most = summary.open_letters.saturating_sub(open);
             if !has_more {

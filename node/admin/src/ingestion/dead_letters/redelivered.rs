@@ -58,7 +58,7 @@ impl DeadLetterHandler {
             let both = dismissed
                 .get(&fingerprint(letter, hash))
                 .zip(letter.address.parse::<RecordAddress>().ok());
-            both.is_some_and(|(first, own)| *first < own)
+            both.is_some_and(|(first, address)| *first < address)
         };
         // Only these are worth reading their payloads.
         let alike: Vec<usize> = (0..letters.len())
@@ -68,9 +68,9 @@ impl DeadLetterHandler {
             let addresses: Vec<String> =
                 chunk.iter().map(|at| letters[*at].address.clone()).collect();
             let sql = hashed(&of_addresses(&addresses)?.unwrap_or_default());
-            let found = Box::pin(self.selected_letters(tenant, &sql)).await?;
+            let redelivered = Box::pin(self.selected_letters(tenant, &sql)).await?;
             let hashes: HashMap<String, String> =
-                found.into_iter().map(|of| (of.address, of.payload_sha256)).collect();
+                redelivered.into_iter().map(|of| (of.address, of.payload_sha256)).collect();
             for at in chunk {
                 if hashes
                     .get(&letters[*at].address)

@@ -61,7 +61,7 @@ impl SyncHandler {
         // A retry may allow more time.
         let identity = pb::SyncConnectorRequest { timeout: None, ..r.clone() };
         let by = self.base.requester(&caller, &r.request_id, &identity)?;
-        let limit = r.timeout.map_or(Some(DEFAULT_TIMEOUT), |given| given.try_into().ok());
+        let limit = r.timeout.map_or(Some(DEFAULT_TIMEOUT), |timeout| timeout.try_into().ok());
         let Some(limit) = limit.filter(|limit| !limit.is_zero() && *limit <= MAX_SYNC_TIMEOUT)
         else {
             return Err(invalid("the timeout of a sync must be positive and at most a day"));
@@ -147,8 +147,8 @@ impl ConnectorSync {
         let mut changed = self.handler.base.services().catalog.store().subscribe();
         loop {
             changed.borrow_and_update();
-            if let Some(found) = check()? {
-                return Ok(found);
+            if let Some(outcome) = check()? {
+                return Ok(outcome);
             }
             sleep(PACE).await;
             if changed.changed().await.is_err() {

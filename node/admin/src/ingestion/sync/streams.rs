@@ -30,9 +30,9 @@ impl ConnectorSync {
         let stream = self.progress.borrow().streams[at].stream.clone();
         let outcome = self.read(at, &stream).await;
         self.update(|progress| {
-            let own = &mut progress.streams[at];
-            own.set_state(if outcome.is_ok() { SyncState::Succeeded } else { SyncState::Failed });
-            own.error = outcome.as_ref().err().map(|e| e.message.clone()).unwrap_or_default();
+            let stream_progress = &mut progress.streams[at];
+            stream_progress.set_state(if outcome.is_ok() { SyncState::Succeeded } else { SyncState::Failed });
+            stream_progress.error = outcome.as_ref().err().map(|e| e.message.clone()).unwrap_or_default();
         });
         outcome.map_err(|e| Error { message: format!("stream {stream}: {}", e.message), ..e })
     }

@@ -38,9 +38,9 @@ impl ConnectorSync {
         self.build(platinum).await?;
         let progress = self.progress.borrow();
         let failed = progress.marts.iter().chain(&progress.indexes);
-        let failed: Vec<_> = failed.filter(|own| own.state() == SyncState::Failed).collect();
+        let failed: Vec<_> = failed.filter(|table| table.state() == SyncState::Failed).collect();
         let Some(first) = failed.first() else { return Ok(()) };
-        let names: Vec<&str> = failed.iter().map(|own| own.name.as_str()).collect();
+        let names: Vec<&str> = failed.iter().map(|table| table.name.as_str()).collect();
         let message = format!("cannot build {}: {}", names.join(", "), first.error);
         Err(Error::new(ErrorCode::Unmet, message))
     }
@@ -74,7 +74,7 @@ impl ConnectorSync {
             done.append(&mut step);
             (step, rest) = rest.into_iter().partition(|table| {
                 let mut sources = table.lookups.iter().flat_map(|lookups| &lookups.tables);
-                sources.any(|source| done.iter().any(|own: &Table| own.name == *source))
+                sources.any(|source| done.iter().any(|finished: &Table| finished.name == *source))
             });
         }
         Ok(done)
@@ -104,9 +104,9 @@ impl ConnectorSync {
         let mut error = error.unwrap_or_default();
         self.caller.withhold(&mut error);
         self.update(|progress| {
-            if let Some(own) = list(progress).iter_mut().find(|own| own.name == name) {
-                own.set_state(state);
-                own.error = error;
+            if let Some(table) = list(progress).iter_mut().find(|table| table.name == name) {
+                table.set_state(state);
+                table.error = error;
             }
         });
     }

@@ -114,7 +114,7 @@ async fn republish(
     for name in marts.names() {
         let publication =
             catalog.view().get::<Publications>(&(tenant, Layer::Gold, name.clone()))?;
-        if let Some(publication) = publication.filter(|own| own.current.is_some()) {
+        if let Some(publication) = publication.filter(|publication| publication.current.is_some()) {
             let command = PublishCommand::on(&publication, PublishStep::Withdraw(None));
             catalog.propose("node", Command::Publish(command)).await?;
         }

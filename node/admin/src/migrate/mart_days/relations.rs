@@ -14,11 +14,11 @@ pub(super) type Replace<'a> = &'a dyn Fn(Option<&str>, &str) -> Option<String>;
 pub(super) fn in_query(sql: &str, replace: Replace<'_>) -> String {
     let parsed = lakewright_sql::dialect::parse(&without_settings(sql));
     let Ok(Statement::Statement(statement)) = parsed else { return sql.to_owned() };
-    let mut finder = Finder { replace, scopes: Vec::new(), found: Vec::new() };
+    let mut finder = Finder { replace, scopes: Vec::new(), replacements: Vec::new() };
     let _ = statement.visit(&mut finder);
-    finder.found.sort_by_key(|(place, _)| place.start);
+    finder.replacements.sort_by_key(|(place, _)| place.start);
     let mut text = sql.to_owned();
-    for (place, new) in finder.found.iter().rev() {
+    for (place, new) in finder.replacements.iter().rev() {
         if let Some((start, end)) = offset(sql, place.start).zip(offset(sql, place.end)) {
             text.replace_range(start..end, new);
         }
@@ -68,7 +68,7 @@ struct Finder<'a> {
     replace: Replace<'a>,
     /// The names of each enclosing `WITH`, and the places from which they hide a table.
     scopes: Vec<Vec<(String, Location)>>,
-    found: Vec<(Range<Location>, String)>,
+    replacements: Vec<(Range<Location>, String)>,
 }
 
 impl Finder<'_> {
@@ -114,8 +114,8 @@ impl Visitor for Finder<'_> {
     }
 
     fn pre_visit_table_factor(&mut self, factor: &TableFactor) -> ControlFlow<()> {
-        let found = self.replacement(factor);
-        self.found.extend(found);
+        let replacement = self.replacement(factor);
+        self.replacements.extend(replacement);
         ControlFlow::Continue(())
     }
 }

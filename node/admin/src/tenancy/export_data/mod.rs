@@ -127,8 +127,8 @@ fn is_exported(listed: &TableListing) -> bool {
 /// Plans all tables before any is read, so that a later rename or deletion has no effect.
 #[boxed]
 async fn planned_tables(session: &QuerySession, schemas: &[String]) -> Result<Vec<Table>, Error> {
-    let known = session.schema_names()?;
-    if let Some(unknown) = schemas.iter().find(|schema| !known.contains(schema)) {
+    let schema_names = session.schema_names()?;
+    if let Some(unknown) = schemas.iter().find(|schema| !schema_names.contains(schema)) {
         return Err(invalid(format!("the tenant has no schema {unknown:?}")));
     }
     let mut tables = Vec::new();

@@ -226,10 +226,10 @@ impl WatchHandler {
         Ok(match view.get::<Webhooks>(&(key.0, name))? {
             None => Err("its destination was deleted"),
             Some(_) if is_paused => Err("its destination is paused, because this lake is a copy"),
-            Some(found) if found.retry_at == lakewright_actors::alerts::webhooks::NEVER => {
+            Some(webhook) if webhook.retry_at == lakewright_actors::alerts::webhooks::NEVER => {
                 Err("its destination is disabled")
             }
-            Some(found) => Ok(found),
+            Some(webhook) => Ok(webhook),
         })
     }
 
@@ -237,9 +237,9 @@ impl WatchHandler {
         let all = self.base.services().catalog.view().scan::<Webhooks>(&key.0)?;
         let webhooks = all
             .into_iter()
-            .map(|(_, own)| own)
+            .map(|(_, webhook)| webhook)
             .filter(accepts_watches)
-            .map(|own| own.name)
+            .map(|webhook| webhook.name)
             .collect();
         let stored = self.base.services().catalog.view().get::<Watches>(key)?;
         let etag = stored.etag();

@@ -52,8 +52,8 @@ async fn poll(ctx: &Context, node: u64, limit: Duration) -> Result<Member, Error
     let mut needed_since = None;
     let mut last_report: Option<(String, Instant)> = None;
     loop {
-        let found = super::cluster(ctx).await?;
-        let Some(member) = found.members.into_iter().find(|m| m.id == node) else {
+        let status = super::cluster(ctx).await?;
+        let Some(member) = status.members.into_iter().find(|m| m.id == node) else {
             return Ok(Member::default());
         };
         if member.state() == MemberState::Active {

@@ -16,7 +16,7 @@ fn at<T>(path: &Path, result: io::Result<T>) -> Result<T, Error> {
 
 /// Lists the YAML files of a directory and all files of its folders, except hidden ones.
 fn list(root: &Path) -> Result<Vec<String>, Error> {
-    let mut found = Vec::new();
+    let mut paths = Vec::new();
     let mut folders = vec![String::new()];
     while let Some(folder) = folders.pop() {
         let place = root.join(&folder);
@@ -31,12 +31,12 @@ fn list(root: &Path) -> Result<Vec<String>, Error> {
             } else if entry.path().is_dir() {
                 folders.push(format!("{folder}{name}/"));
             } else if !folder.is_empty() || name.ends_with(".yaml") || name.ends_with(".yml") {
-                found.push(format!("{folder}{name}"));
+                paths.push(format!("{folder}{name}"));
             }
         }
     }
-    found.sort();
-    Ok(found)
+    paths.sort();
+    Ok(paths)
 }
 
 pub(super) fn read(root: &Path) -> Result<Vec<ConfigurationFile>, Error> {
@@ -57,8 +57,8 @@ fn is_optional(path: &str) -> bool {
 
 /// Fails if a file is in a linked folder, whose files belong to another directory.
 fn require_unlinked(root: &Path, path: &str) -> Result<(), Error> {
-    let folders = Path::new(path).ancestors().skip(1).filter(|own| !own.as_os_str().is_empty());
-    match folders.map(|own| root.join(own)).find(|own| own.is_symlink()) {
+    let folders = Path::new(path).ancestors().skip(1).filter(|folder| !folder.as_os_str().is_empty());
+    match folders.map(|folder| root.join(folder)).find(|folder| folder.is_symlink()) {
         Some(link) => Err(invalid(format!(
             "{} is a symbolic link; export to another directory",
             link.display()
@@ -82,8 +82,8 @@ pub(super) fn write(root: &Path, files: &[ConfigurationFile], replaces: bool) ->
             "{shown} already has {first}; use --replace, or another directory"
         )));
     }
-    old.retain(|path| is_optional(path) || files.iter().any(|own| own.path == *path));
-    let mut touched = old.iter().chain(files.iter().map(|own| &own.path));
+    old.retain(|path| is_optional(path) || files.iter().any(|file| file.path == *path));
+    let mut touched = old.iter().chain(files.iter().map(|file| &file.path));
     touched.try_for_each(|path| require_unlinked(root, path))?;
     for path in &old {
         let file = root.join(path);

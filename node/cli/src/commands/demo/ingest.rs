@@ -33,7 +33,7 @@ pub(super) struct Destination<'a> {
 
 fn optional<T>(response: Result<Response<T>, Status>) -> Result<Option<T>, Error> {
     match response {
-        Ok(found) => Ok(Some(found.into_inner())),
+        Ok(response) => Ok(Some(response.into_inner())),
         Err(s) if s.code() == Code::NotFound => Ok(None),
         Err(s) => Err(explain(&s)),
     }
@@ -78,8 +78,8 @@ impl Destination<'_> {
             stored.iter().any(|pack| pack.name == name && pack.pinned_by.contains(&tenant))
         };
         let missing = PACKS.iter().filter(|pack| !is_pinned(pack));
-        let found = missing.filter_map(|pack| BUILTIN.iter().find(|(name, _)| name == pack));
-        Ok(Vec::from_iter(found.map(|(_, files)| {
+        let builtin_packs = missing.filter_map(|pack| BUILTIN.iter().find(|(name, _)| name == pack));
+        Ok(Vec::from_iter(builtin_packs.map(|(_, files)| {
             files.iter().map(|(path, text)| ((*path).to_owned(), Vec::from(*text))).collect()
         })))
     }

@@ -73,21 +73,21 @@ fn unless_exists<T>(created: Result<T, Status>) -> Result<(), Error> {
 /// Creates the tenant and its user unless they exist, and returns its slug.
 async fn create(admin: &mut Admin, name: String) -> Result<String, Error> {
     let caller = admin.get_caller(GetCallerRequest::default()).await.map_err(|s| explain(&s))?;
-    if !caller.get_ref().permissions.iter().any(|own| own == Action::ManageTenants.name()) {
+    if !caller.get_ref().permissions.iter().any(|permission| permission == Action::ManageTenants.name()) {
         let message = "the demo creates its own tenant, which this token may not do; use the \
                        token of an administrator of the `system` tenant, or run it in an empty \
                        directory without --server and --token to start a local node";
         return Err(Error::new(ErrorCode::PermissionDenied, message));
     }
-    let found = match admin.get_tenant(GetTenantRequest { tenant: name.clone() }).await {
+    let response = match admin.get_tenant(GetTenantRequest { tenant: name.clone() }).await {
         Err(status) if status.code() == Code::NotFound => {
             let request =
                 CreateTenantRequest { slug: name, name: NAME.to_owned(), ..Default::default() };
             admin.create_tenant(request).await
         }
-        found => found,
+        response => response,
     };
-    let tenant = found.map_err(|s| explain(&s))?.into_inner();
+    let tenant = response.map_err(|s| explain(&s))?.into_inner();
     if tenant.name != NAME {
         let message = format!(
             "tenant {} exists and was not created by the demo, which never adds sample records to \

@@ -47,7 +47,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
         Cmd::List => {
             let request = ListHoldsRequest { tenant, ..Default::default() };
-            let found = lakewright_api::whole_list!(admin, list_holds, holds, request)
+            let response = lakewright_api::whole_list!(admin, list_holds, holds, request)
                 .map_err(|s| explain(&s))?;
             let rows = derived::rows(&found.get_ref().holds);
             let columns = [

@@ -50,8 +50,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let request = match cmd {
         Cmd::Show => {
             let request = GetLifecyclePolicyRequest { tenant };
-            let found = ctx.admin().await?.get_lifecycle_policy(request).await;
-            return policy::print(ctx, found.map_err(|s| explain(&s))?.get_ref());
+            let response = ctx.admin().await?.get_lifecycle_policy(request).await;
+            return policy::print(ctx, response.map_err(|s| explain(&s))?.get_ref());
         }
         Cmd::Set(args) => return set(ctx, args, None).await,
         Cmd::Enable(args) => return set(ctx, args, Some(true)).await,

@@ -104,11 +104,11 @@ pub(super) async fn load(
     let mut events = call.await.map_err(|s| explain(&s))?.into_inner();
     let sizes = files.iter().filter_map(|file| Some(file.path.as_ref()?.metadata().ok()?.len()));
     let mut progress = Progress::new(out);
-    let own = files.to_vec();
+    let owned_files = files.to_vec();
     let sender = requests.clone();
     let bar = progress.sending(sizes.sum());
     let mut sending = Box::pin(async move {
-        tokio::task::spawn_blocking(move || send(own, &sender, &bar)).await.map_err(internal)?
+        tokio::task::spawn_blocking(move || send(owned_files, &sender, &bar)).await.map_err(internal)?
     });
     let mut printed = 0;
     loop {

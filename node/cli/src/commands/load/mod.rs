@@ -160,7 +160,7 @@ pub(super) fn value_name(choice: Option<impl ValueEnum>) -> String {
 }
 
 impl Hints {
-    fn options(&self, found: &Found) -> LoadOptions {
+    fn options(&self, discovered: &Found) -> LoadOptions {
         LoadOptions {
             name: self.name.clone().unwrap_or_default(),
             key: self.key.clone(),
@@ -173,7 +173,7 @@ impl Hints {
             binary_hex: self.binary_hex,
             records_path: self.records_path.clone().unwrap_or_default(),
             nested: value_name(self.nested),
-            keep_order: found.keep_order,
+            keep_order: discovered.keep_order,
             ..LoadOptions::default()
         }
     }
@@ -181,9 +181,9 @@ impl Hints {
 
 /// Prints an inferred pack without loading the files (`lakewright pack infer`).
 pub(crate) async fn infer(ctx: &Context, files: &[String], hints: &Hints) -> Result<(), Error> {
-    let found = lakewright_load::find(files, lakewright_load::Documents::None)?;
-    found.unreadable.iter().for_each(|why| ctx.out.remark(why));
-    let options = hints.options(&found);
+    let discovered = lakewright_load::find(files, lakewright_load::Documents::None)?;
+    discovered.unreadable.iter().for_each(|why| ctx.out.remark(why));
+    let options = hints.options(&discovered);
     let (client, mut events) = Client::local();
     let print = async {
         let mut progress = Progress::new(ctx.out);
@@ -195,7 +195,7 @@ pub(crate) async fn infer(ctx: &Context, files: &[String], hints: &Hints) -> Res
         }
     };
     let (pack, ()) =
-        tokio::join!(Box::pin(lakewright_load::infer(client, &found.files, &options)), print);
+        tokio::join!(Box::pin(lakewright_load::infer(client, &discovered.files, &options)), print);
     ctx.out.bytes(pack?.as_bytes())
 }
 
@@ -206,12 +206,12 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
         true => lakewright_load::Documents::WithWord,
         false => lakewright_load::Documents::Default,
     };
-    let found = lakewright_load::find(&args.files, documents)?;
+    let discovered = lakewright_load::find(&args.files, documents)?;
     let is_replacement = args.replace || args.replace_file.is_some();
-    if let Some(why) = found.unreadable.first().filter(|_| is_replacement) {
+    if let Some(why) = discovered.unreadable.first().filter(|_| is_replacement) {
         return Err(lakewright_load::incomplete_replacement(why));
     }
-    found.notices.iter().chain(&found.unreadable).for_each(|notice| ctx.out.remark(notice));
+    discovered.notices.iter().chain(&discovered.unreadable).for_each(|notice| ctx.out.remark(notice));
     let (ctx, is_new) = local::ready(ctx).await?;
     let ctx = &ctx;
     let admin = ctx.admin().await?;
@@ -224,7 +224,7 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
         append: args.append,
         replace: args.replace,
         replace_file: args.replace_file.unwrap_or_default(),
-        unreadable: found.unreadable.iter().take(1).cloned().collect(),
+        unreadable: discovered.unreadable.iter().take(1).cloned().collect(),
         mode: value_name(args.mode),
         slice: args.slice.unwrap_or_default(),
         dry_run: args.dry_run,
@@ -235,17 +235,17 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
         arguments: if args.files.len() <= MAX_ARGUMENTS { args.files } else { Vec::new() },
         model,
         interactive: std::io::stdin().is_terminal() && ctx.out.format() == Format::Table,
-        ..args.hints.options(&found)
+        ..args.hints.options(&discovered)
     };
     let mut is_planned = false;
     let result =
-        Box::pin(call::load(ctx.out, admin.clone(), options, &found.files, &mut is_planned)).await;
+        Box::pin(call::load(ctx.out, admin.clone(), options, &discovered.files, &mut is_planned)).await;
     let is_refused = result.as_ref().is_err_and(|e| e.code == ErrorCode::InvalidArgument);
     if is_refused && is_new && !is_planned {
         local::end(ctx).await?;
     }
     let LoadResult { tables, mut skipped, .. } = result?;
-    skipped.extend(found.unreadable);
+    skipped.extend(discovered.unreadable);
     let failure = tables.iter().find(|table| !table.error.is_empty());
     if !args.dry_run {
         Box::pin(local::publish(ctx, admin)).await;

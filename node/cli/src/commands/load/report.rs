@@ -165,8 +165,8 @@ pub(super) fn ask(question: &LoadQuestion) -> Result<String, Error> {
         if !matches!(std::io::stdin().lock().read_line(&mut answer), Ok(1..)) {
             return Err(invalid("no input received; in a script, give the answer as an option"));
         }
-        if let Some(own) = question.answers.iter().find(|own| *own == answer.trim()) {
-            return Ok(own.clone());
+        if let Some(choice) = question.answers.iter().find(|choice| *choice == answer.trim()) {
+            return Ok(choice.clone());
         }
     }
 }

@@ -53,8 +53,8 @@ fn question(args: &Arguments<'_>, metrics: Vec<String>) -> Result<Question, Erro
 
 /// Adds the question in words and the warnings about its answer.
 fn described(mut answer: Value, ask: &Bound, mut notices: Vec<String>) -> Value {
-    let own = answer["notices"].as_array().into_iter().flatten();
-    notices.extend(own.filter_map(Value::as_str).map(str::to_owned));
+    let answer_notices = answer["notices"].as_array().into_iter().flatten();
+    notices.extend(answer_notices.filter_map(Value::as_str).map(str::to_owned));
     if !notices.is_empty() {
         answer["notices"] = json!(notices);
     }
@@ -64,8 +64,8 @@ fn described(mut answer: Value, ask: &Bound, mut notices: Vec<String>) -> Value 
 
 impl Assistant {
     /// Returns the answer as text and as data.
-    pub(super) async fn answer(&self, tool: &str, given: &Value) -> Result<(String, Value), Error> {
-        let args = &Arguments::new(tool, given)?;
+    pub(super) async fn answer(&self, tool: &str, arguments: &Value) -> Result<(String, Value), Error> {
+        let args = &Arguments::new(tool, arguments)?;
         let linked = match tool {
             "list_metrics" => Box::pin(self.list_metrics(args)).await,
             "list_dimension_values" => Box::pin(self.list_values(args)).await,
@@ -89,7 +89,7 @@ impl Assistant {
             reqwest::Url::parse_with_params(&format!("{base}{address}"), params).ok()
         });
         answer["console_url"] = json!(url.map(String::from));
-        let short = brief(answer.clone(), given["limit"].is_null(), given["query"].as_str());
+        let short = brief(answer.clone(), arguments["limit"].is_null(), arguments["query"].as_str());
         Ok((short.to_string(), if self.has_whole_data { answer } else { short }))
     }
 
@@ -128,12 +128,12 @@ impl Assistant {
             ..Default::default()
         };
         let admin = self.to.admin.clone().admin();
-        let found = lakewright_api::whole_list!(admin, list_metrics, metrics, request);
-        let mut found = found.map_err(|s| explain(&s))?.into_inner();
+        let response = lakewright_api::whole_list!(admin, list_metrics, metrics, request);
+        let mut listing = response.map_err(|s| explain(&s))?.into_inner();
         let freshness = self.freshness("SELECT 1").await?;
         let wanted = args.text("containing").to_lowercase();
         let limit = args.limit(u32::MAX) as usize;
-        found.metrics.retain(|m| {
+        listing.metrics.retain(|m| {
             format!("{}.{} {}", m.model, m.name, m.description).to_lowercase().contains(&wanted)
         });
         let describe = |m: &pb::Metric| {
@@ -142,9 +142,9 @@ impl Assistant {
                 "expression": m.expression, "dimensions": m.dimensions,
             })
         };
-        let metrics: Value = found.metrics.iter().take(limit).map(describe).collect();
+        let metrics: Value = listing.metrics.iter().take(limit).map(describe).collect();
         let answer = json!({
-            "metrics": metrics, "truncated": found.metrics.len() > limit, "errors": found.errors,
+            "metrics": metrics, "truncated": listing.metrics.len() > limit, "errors": listing.errors,
             "freshness": freshness,
         });
         Ok((answer, "/metrics".to_owned(), vec![("model", args.text("model"))]))
@@ -154,11 +154,11 @@ impl Assistant {
         let dimension = args.text("dimension");
         let text = args.text("containing");
         let ask = self.bind(Question::of([args.text("metric")]).grouped_by(&dimension)).await?;
-        let found =
+        let value_rows =
             self.rows(&ask.values(&dimension, &text)?, args.limit(DEFAULT_ROWS), MAX_BYTES).await?;
         let answer = json!({
-            "values": found.rows.concat(), "truncated": found.is_truncated,
-            "freshness": found.freshness,
+            "values": value_rows.rows.concat(), "truncated": value_rows.is_truncated,
+            "freshness": value_rows.freshness,
         });
         Ok((answer, ask.question.address(), vec![("pick", dimension), ("find", text)]))
     }
@@ -195,7 +195,7 @@ impl Assistant {
             .await?;
         let notices = self.unknown_values(&ask).await?;
         let admin = self.to.admin.clone().admin();
-        let found =
+        let comparison =
             compare_question(admin, String::new(), &mut ask, args.limit(DEFAULT_ITEMS)).await;
         let mut answer = derived::json(&found.map_err(|s| explain(&s))?);
         answer["freshness"] = self.freshness(&ask.statement()?).await?;
@@ -205,9 +205,9 @@ impl Assistant {
     async fn list_reports(&self) -> Result<Linked, Error> {
         let admin = self.to.admin.clone().admin();
         let request = pb::ListReportsRequest::default();
-        let found = lakewright_api::whole_list!(admin, list_reports, reports, request);
-        let found = found.map_err(|s| explain(&s))?.into_inner().reports;
-        let reports = found.iter().map(view::summary).collect::<Result<Value, _>>()?;
+        let response = lakewright_api::whole_list!(admin, list_reports, reports, request);
+        let listed = response.map_err(|s| explain(&s))?.into_inner().reports;
+        let reports = listed.iter().map(view::summary).collect::<Result<Value, _>>()?;
         let answer = json!({ "reports": reports, "freshness": self.freshness("SELECT 1").await? });
         Ok((answer, "/reports".to_owned(), Vec::new()))
     }
@@ -222,10 +222,10 @@ impl Assistant {
             max_rows: args.limit(DEFAULT_BLOCK_ROWS),
             max_bytes: MAX_BYTES,
         };
-        let found = view::read(&self.to.admin, &reading).await?;
+        let report = view::read(&self.to.admin, &reading).await?;
         let mut params = Vec::from_iter(reading.filters.into_iter().map(|pair| ("f", pair)));
         params.extend(Some(("range", reading.period)).filter(|(_, range)| !range.is_empty()));
-        Ok((found.view(), format!("/reports/{}", found.id), params))
+        Ok((report.view(), format!("/reports/{}", report.id), params))
     }
 
     async fn search(&self, args: &Arguments<'_>) -> Result<Linked, Error> {
@@ -233,9 +233,9 @@ impl Assistant {
         let words = args.text("query");
         let limit = args.limit(DEFAULT_ITEMS);
         if index.is_empty() {
-            let found =
+            let indexes =
                 self.rows("SELECT name FROM system.indexes", DEFAULT_ROWS, MAX_BYTES).await?;
-            index = match Vec::from_iter(found.rows.into_iter().flatten().flatten()).as_slice() {
+            index = match Vec::from_iter(indexes.rows.into_iter().flatten().flatten()).as_slice() {
                 [] => return Err(invalid("the tenant has no search index")),
                 [only] => only.clone(),
                 all => return Err(invalid(format!("choose an index: {}", all.join(", ")))),
@@ -258,8 +258,8 @@ impl Assistant {
         let clip = |column: &str, text: &mut String| {
             is_clipped |= column != "passage" && clip_text(text);
         };
-        let found = rows::read_shortening(&self.to.flight, &query, limit, MAX_BYTES, clip);
-        let mut answer = found.await?.view();
+        let hits = rows::read_shortening(&self.to.flight, &query, limit, MAX_BYTES, clip);
+        let mut answer = hits.await?.view();
         if is_clipped {
             answer["truncated"] = json!(true);
             answer["notices"] = json!([LONG_DOCUMENTS]);
@@ -275,7 +275,7 @@ impl Assistant {
         let indexed = indexed.unwrap_or_default();
         let is_kept = |name: &&String| {
             ["rank", "score", "passage", "title"].contains(&name.as_str())
-                || indexed.split(", ").all(|own| own != name.as_str())
+                || indexed.split(", ").all(|indexed_column| indexed_column != name.as_str())
         };
         Ok(Vec::from_iter(all.iter().filter(is_kept).map(|name| quote::identifier(name)))
             .join(", "))
@@ -293,10 +293,10 @@ impl Assistant {
             limit: args.limit(DEFAULT_ITEMS),
             ..Default::default()
         };
-        let found = self.to.admin.clone().admin().explain(request).await;
-        let found = found.map_err(|s| explain(&s))?.into_inner();
-        let mut answer = explain_views::explanation(&found);
-        notices.extend(found.caveats);
+        let response = self.to.admin.clone().admin().explain(request).await;
+        let explanation = response.map_err(|s| explain(&s))?.into_inner();
+        let mut answer = explain_views::explanation(&explanation);
+        notices.extend(explanation.caveats);
         answer["freshness"] = self.freshness(&ask.statement()?).await?;
         Ok((described(answer, &ask, notices), ask.question.trace_address(), Vec::new()))
     }

@@ -168,15 +168,15 @@ pub fn list() -> Value {
 pub(super) struct Arguments<'a>(&'a Value);
 
 impl<'a> Arguments<'a> {
-    pub(super) fn new(tool: &str, given: &'a Value) -> Result<Self, Error> {
-        let found = TOOLS.iter().find(|known| known.name == tool);
-        let found = found.ok_or_else(|| invalid(format!("unknown tool {tool}")))?;
-        if let Some((name, ..)) = found.required.iter().find(|(name, ..)| given[*name].is_null()) {
+    pub(super) fn new(tool: &str, arguments: &'a Value) -> Result<Self, Error> {
+        let definition = TOOLS.iter().find(|definition| definition.name == tool);
+        let definition = definition.ok_or_else(|| invalid(format!("unknown tool {tool}")))?;
+        if let Some((name, ..)) = definition.required.iter().find(|(name, ..)| arguments[*name].is_null()) {
             return Err(invalid(format!("{tool} requires the argument {name}")));
         }
-        for (name, value) in given.as_object().into_iter().flatten().filter(|(_, v)| !v.is_null()) {
+        for (name, value) in arguments.as_object().into_iter().flatten().filter(|(_, v)| !v.is_null()) {
             let parameter =
-                found.required.iter().chain(found.optional).find(|p| p.0 == name.as_str());
+                definition.required.iter().chain(definition.optional).find(|p| p.0 == name.as_str());
             let expected = match parameter.map(|parameter| parameter.1) {
                 None => return Err(invalid(format!("{tool} has no argument {name}"))),
                 Some(Text) if !value.is_string() => "a string".to_owned(),
@@ -192,7 +192,7 @@ impl<'a> Arguments<'a> {
             };
             return Err(invalid(format!("{name} must be {expected}")));
         }
-        Ok(Self(given))
+        Ok(Self(arguments))
     }
 
     pub(super) fn text(&self, name: &str) -> String {

@@ -43,18 +43,18 @@ impl Assistant {
         ask: &Bound,
         Filter { dimension, values }: &Filter,
     ) -> Result<Vec<String>, Error> {
-        let found =
+        let value_rows =
             self.rows(&ask.values(dimension, "")?, MAX_CANDIDATES, MAX_CANDIDATE_BYTES).await?;
-        if found.freshness["masked"].is_array() {
+        if value_rows.freshness["masked"].is_array() {
             return Ok(vec![
                 format!("{dimension} is hidden from you, so no value matches it");
                 values.iter().flatten().count()
             ]);
         }
-        let known = Vec::from_iter(found.rows.into_iter().flatten().flatten());
+        let existing = Vec::from_iter(value_rows.rows.into_iter().flatten().flatten());
         let mut notices = Vec::new();
         for value in values {
-            let Some(value) = value.as_ref().filter(|value| !known.contains(value)) else {
+            let Some(value) = value.as_ref().filter(|value| !existing.contains(value)) else {
                 continue;
             };
             // A number or a time has several spellings, and the list may be incomplete.
@@ -66,7 +66,7 @@ impl Assistant {
                 notices.push(format!(
                     "no row has the {dimension} {}{}",
                     quote::literal(value),
-                    hint(value, &known)
+                    hint(value, &existing)
                 ));
             }
         }
@@ -89,23 +89,23 @@ fn within_periods(grain: Grain, Filter { dimension, values }: &Filter) -> Vec<St
     days.filter_map(notice).collect()
 }
 
-fn hint(wanted: &str, known: &[String]) -> String {
+fn hint(wanted: &str, existing: &[String]) -> String {
     let plain = |text: &str| text.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
     // The first word finds a misspelled name that also lacks its suffix.
     let first_word = |text: &str| plain(text.split_whitespace().next().unwrap_or_default());
     for simplify in [&plain as &dyn Fn(&str) -> String, &first_word] {
-        let simple = Vec::from_iter(known.iter().map(|value| simplify(value)));
+        let simple = Vec::from_iter(existing.iter().map(|value| simplify(value)));
         let mut near = nearest(&simplify(wanted), simple.iter().map(String::as_str));
         near.dedup();
         let pairs = near
             .iter()
-            .flat_map(|near| simple.iter().zip(known).filter(move |(own, _)| own == near));
+            .flat_map(|near| simple.iter().zip(existing).filter(move |(simplified, _)| simplified == near));
         let values = Vec::from_iter(pairs.take(EXAMPLES).map(|(_, value)| quote::literal(value)));
         if !values.is_empty() {
             return format!("; the nearest values are {}", values.join(", "));
         }
     }
-    let examples = Vec::from_iter(known.iter().take(EXAMPLES).map(|value| quote::literal(value)));
+    let examples = Vec::from_iter(existing.iter().take(EXAMPLES).map(|value| quote::literal(value)));
     match examples.is_empty() {
         true => String::new(),
         false => format!("; list_dimension_values returns values such as {}", examples.join(", ")),

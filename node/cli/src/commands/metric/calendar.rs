@@ -24,7 +24,7 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
         fiscal_year_starts: args.fiscal_year_starts.unwrap_or_default(),
         ..Default::default()
     };
-    let found = ctx.admin().await?.configure_calendar(request).await.map_err(|s| explain(&s))?;
-    let found = found.into_inner();
-    ctx.out.one(&json!({ "zone": found.zone, "fiscal_year_starts": found.fiscal_year_starts }))
+    let response = ctx.admin().await?.configure_calendar(request).await.map_err(|s| explain(&s))?;
+    let calendar = response.into_inner();
+    ctx.out.one(&json!({ "zone": calendar.zone, "fiscal_year_starts": calendar.fiscal_year_starts }))
 }

@@ -110,9 +110,9 @@ pub(super) async fn list(ctx: &Context, args: ListArgs) -> Result<(), Error> {
         month: month.clone(),
         ..Default::default()
     };
-    let found = lakewright_api::whole_list!(ctx.admin().await?, list_closings, closings, request)
+    let response = lakewright_api::whole_list!(ctx.admin().await?, list_closings, closings, request)
         .map_err(|s| explain(&s))?;
-    let closings = found.into_inner().closings;
+    let closings = response.into_inner().closings;
     if month.is_empty() {
         let columns = [
             ("MONTH", "month"),

@@ -40,37 +40,37 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     let question = Question { by, conditions, comparison, ..Question::of([metric]) };
     let mut ask = super::bind(ctx, question.filtered(filters)).await?;
     let admin = ctx.admin_transport().await?.admin();
-    let found =
+    let comparison =
         compare_question(admin, ctx.tenant(), &mut ask, limit).await.map_err(|s| explain(&s))?;
     ctx.out.hint(&ask.words());
-    found.notices.iter().for_each(|notice| ctx.out.notice(notice));
+    comparison.notices.iter().for_each(|notice| ctx.out.notice(notice));
     if ctx.out.format() == Format::Json {
         return ctx.out.json(&derived::json(&found));
     }
     let mut rows = derived::rows(&found.contributors);
     for row in &mut rows {
-        let null = |name: &String| if found.masked.contains(name) { "(hidden)" } else { "(null)" };
-        let values = found.by.iter().map(|name| row["key"][name].as_str().unwrap_or(null(name)));
+        let null = |name: &String| if comparison.masked.contains(name) { "(hidden)" } else { "(null)" };
+        let values = comparison.by.iter().map(|name| row["key"][name].as_str().unwrap_or(null(name)));
         let key = values.collect::<Vec<_>>().join(", ");
         row["key"] = key.into();
     }
-    if found.other_groups > 0 {
-        rows.push(json!({ "key": format!("({} other)", found.other_groups), "contribution": found.other }));
+    if comparison.other_groups > 0 {
+        rows.push(json!({ "key": format!("({} other)", comparison.other_groups), "contribution": comparison.other }));
     }
-    if found.unattributed.parse() != Ok(0.0_f64) {
-        rows.push(json!({ "key": "(unattributed)", "contribution": found.unattributed }));
+    if comparison.unattributed.parse() != Ok(0.0_f64) {
+        rows.push(json!({ "key": "(unattributed)", "contribution": comparison.unattributed }));
     }
     if ctx.out.format() == Format::Table {
         ctx.out.line(&format!(
             "{} from {} to {}",
-            found.metric, found.from_condition, found.to_condition
+            comparison.metric, comparison.from_condition, comparison.to_condition
         ))?;
         rows.push(json!({
-            "key": "(total)", "before": found.before, "after": found.after,
-            "contribution": found.change,
+            "key": "(total)", "before": comparison.before, "after": comparison.after,
+            "contribution": comparison.change,
         }));
     }
-    let group = found.by.join(", ").to_uppercase();
+    let group = comparison.by.join(", ").to_uppercase();
     let columns = [
         (group.as_str(), "key"),
         ("BEFORE", "before"),

@@ -12,22 +12,22 @@ use crate::client::{Admin, explain};
 
 pub(super) async fn list(ctx: &Context, model: String) -> Result<(), Error> {
     let request = ListMetricsRequest { tenant: ctx.tenant(), model, ..Default::default() };
-    let found = lakewright_api::whole_list!(ctx.admin().await?, list_metrics, metrics, request)
+    let listing = lakewright_api::whole_list!(ctx.admin().await?, list_metrics, metrics, request)
         .map_err(|e| explain(&e))?
         .into_inner();
-    let rows: Vec<Value> = found.metrics.iter().map(view).collect();
+    let rows: Vec<Value> = listing.metrics.iter().map(view).collect();
     let columns = [("METRIC", "name"), ("MODEL", "model"), ("DESCRIPTION", "description")];
     ctx.out.list(&rows, &columns, "no metrics; define them in a pack's metrics.yaml")?;
-    for error in &found.errors {
+    for error in &listing.errors {
         ctx.out.notice(&format!("some metrics are omitted because of an error in {error}"));
     }
     Ok(())
 }
 
 pub(super) async fn show(ctx: &Context, name: &str) -> Result<(), Error> {
-    let found = get(ctx, &mut ctx.admin().await?, name).await?;
-    let metric = found.metric.unwrap_or_default();
-    let model = found.model.unwrap_or_default();
+    let definition = get(ctx, &mut ctx.admin().await?, name).await?;
+    let metric = definition.metric.unwrap_or_default();
+    let model = definition.model.unwrap_or_default();
     let sql = format!(
         "SELECT MEASURE({}) FROM {SCHEMA}.{}",
         quote::identifier(&metric.name),
@@ -39,8 +39,8 @@ pub(super) async fn show(ctx: &Context, name: &str) -> Result<(), Error> {
         .filter(|d| d.style.is_some() && metric.dimensions.contains(&d.name));
     let mut shown = view(&metric);
     for (field, value) in [
-        ("parts", json!(found.parts)),
-        ("missing", json!(found.missing)),
+        ("parts", json!(definition.parts)),
+        ("missing", json!(definition.missing)),
         ("table", json!(model.table)),
         ("where", json!(model.filter)),
         ("time", json!(model.time)),

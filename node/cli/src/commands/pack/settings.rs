@@ -31,10 +31,10 @@ async fn configure(
 }
 
 pub(super) async fn set(ctx: &Context, pack: &str, assignments: &[String]) -> Result<(), Error> {
-    let found = configure(ctx, pack, assignments).await?;
+    let configured = configure(ctx, pack, assignments).await?;
     let row =
         |s: &PackSetting| json!({ "name": s.name, "value": s.value, "default": s.default_value });
-    let rows: Vec<Value> = found.settings.iter().map(row).collect();
+    let rows: Vec<Value> = configured.settings.iter().map(row).collect();
     let columns = [("NAME", "name"), ("VALUE", "value"), ("DEFAULT", "default")];
     ctx.out.list(&rows, &columns, "the pack has no settings")
 }
@@ -48,7 +48,7 @@ pub(crate) async fn enable_model(
     let mut packs = Vec::new();
     for (name, _) in BUILTIN {
         match configure(ctx, name, &[]).await {
-            Ok(found) if found.settings.iter().any(|s| s.name == EMBEDDING_MODEL) => {
+            Ok(configured) if configured.settings.iter().any(|s| s.name == EMBEDDING_MODEL) => {
                 packs.push(*name)
             }
             Err(e) if e.code != ErrorCode::NotFound => return Err(e),

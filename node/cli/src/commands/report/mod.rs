@@ -118,20 +118,20 @@ fn request_id() -> String {
 
 async fn list(ctx: &Context) -> Result<(), Error> {
     let request = pb::ListReportsRequest { tenant: ctx.tenant(), ..Default::default() };
-    let found = lakewright_api::whole_list!(ctx.admin().await?, list_reports, reports, request)
+    let response = lakewright_api::whole_list!(ctx.admin().await?, list_reports, reports, request)
         .map_err(|s| explain(&s))?;
-    let rows = found.get_ref().reports.iter().map(view::summary);
+    let rows = response.get_ref().reports.iter().map(view::summary);
     let columns = [("ID", "id"), ("TITLE", "title"), ("PACK", "pack"), ("OWNER", "owner")];
     ctx.out.list(&rows.collect::<Result<Vec<_>, _>>()?, &columns, "no reports")
 }
 
 async fn definition(ctx: &Context, id: String) -> Result<(), Error> {
     let request = pb::ReportRequest { tenant: ctx.tenant(), id, ..Default::default() };
-    let found = ctx.admin().await?.get_report(request).await.map_err(|s| explain(&s))?;
-    let found = found.into_inner();
+    let response = ctx.admin().await?.get_report(request).await.map_err(|s| explain(&s))?;
+    let report = response.into_inner();
     match ctx.out.format() {
-        Format::Json => ctx.out.json(&json!({ "id": found.id, "definition": found.definition })),
-        _ => ctx.out.text(&found.definition),
+        Format::Json => ctx.out.json(&json!({ "id": report.id, "definition": report.definition })),
+        _ => ctx.out.text(&report.definition),
     }
 }
 

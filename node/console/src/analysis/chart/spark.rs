@@ -14,11 +14,11 @@ pub(crate) struct Spark {
 impl Spark {
     /// Draws consecutive periods, of which `None` has no value. Two values are required.
     pub fn new(title: String, values: &[Option<f64>]) -> Option<Self> {
-        let known = || values.iter().flatten().copied();
-        known().nth(1)?;
+        let present = || values.iter().flatten().copied();
+        present().nth(1)?;
         // The scale includes zero, so that a small change looks small.
-        let low = known().fold(0.0, f64::min);
-        let high = known().fold(0.0, f64::max);
+        let low = present().fold(0.0, f64::min);
+        let high = present().fold(0.0, f64::max);
         let mut path = String::new();
         let mut corners = Vec::new();
         let mut is_drawing = false;

@@ -83,8 +83,8 @@ mod tests {
             ),
             ("SELECT MEASURE(share), sum(buyers) FROM metrics.sales", false),
         ] {
-            let found = super::additive_columns(sql);
-            assert!(!found.is_empty() && found.iter().all(|is| *is == expected), "{sql}");
+            let additive = super::additive_columns(sql);
+            assert!(!additive.is_empty() && additive.iter().all(|is| *is == expected), "{sql}");
         }
     }
 }

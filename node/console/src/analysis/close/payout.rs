@@ -59,9 +59,9 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     let chosen = format!("seller = {seller} AND payout_id = {id} AND currency = {currency}");
     let sql =
         format!("SELECT *, abs(difference) < 0.01 AS agrees FROM gold.payouts WHERE {chosen}");
-    let found = select(&cx, &sql, 1).await?;
-    let row = found.rows.first().ok_or_else(|| Error::not_found("the payout does not exist"))?;
-    let text = |column: &str| found.get(row, column).unwrap_or_default().to_owned();
+    let payouts = select(&cx, &sql, 1).await?;
+    let row = payouts.rows.first().ok_or_else(|| Error::not_found("the payout does not exist"))?;
+    let text = |column: &str| payouts.get(row, column).unwrap_or_default().to_owned();
     let look = Look::new("", None).or(MONEY);
     let money = |column: &str| format!("{} {}", look.show(&text(column)), text("currency"));
     let verdict = match text("status").as_str() {
@@ -82,7 +82,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     );
     let (invoices, error) = in_place(invoices(&cx, &sql).await)?;
     let day = text("day");
-    let reference = found.get(row, "bank_trace_id").unwrap_or(cx.param("id"));
+    let reference = payouts.get(row, "bank_trace_id").unwrap_or(cx.param("id"));
     let facts = vec![
         ("Day", day.clone()),
         ("Received", money("received")),

@@ -46,12 +46,12 @@ impl Directory {
         let sql = format!(
             "SELECT DISTINCT customer_id, customer_name FROM {table} WHERE {condition} ORDER BY 2, 1"
         );
-        let found = select(cx, &sql, usize::MAX).await?;
+        let selected = select(cx, &sql, usize::MAX).await?;
         let customer = |row: &Row| {
             let name = row[1].as_deref().unwrap_or(HIDDEN).to_owned();
             Some(Customer { id: row[0].clone()?, name })
         };
-        let customers = found.rows.iter().filter_map(customer).collect();
-        Ok(Self { customers, is_truncated: found.is_truncated })
+        let customers = selected.rows.iter().filter_map(customer).collect();
+        Ok(Self { customers, is_truncated: selected.is_truncated })
     }
 }

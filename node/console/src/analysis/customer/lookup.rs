@@ -92,8 +92,8 @@ pub(crate) async fn lookup(cx: &Context, text: &str, limit: usize) -> Result<Mat
             continue;
         }
         match in_place(result)? {
-            (Some(found), _) => {
-                all.kinds.push(found.rows.iter().map(|row| kind.read(row)).collect())
+            (Some(selected), _) => {
+                all.kinds.push(selected.rows.iter().map(|row| kind.read(row)).collect())
             }
             (None, why) => all.failures.push(format!("{} search failed: {why}", kind.label)),
         }

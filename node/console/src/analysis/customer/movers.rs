@@ -30,14 +30,14 @@ impl Stories {
     pub async fn of(
         cx: &Context,
         ask: &Bound,
-        found: &pb::MetricComparison,
+        comparison: &pb::MetricComparison,
         periods: [Period; 2],
     ) -> Result<Option<Self>> {
-        let dimension = DIMENSIONS.into_iter().find(|name| found.by == [*name]);
+        let dimension = DIMENSIONS.into_iter().find(|name| comparison.by == [*name]);
         let is_revenue =
             REVENUE.contains(&ask.outline.model.as_str()) && ask.question.known_at.is_empty();
         let Some(dimension) = dimension.filter(|_| is_revenue) else { return Ok(None) };
-        let keys: Vec<Value> = found
+        let keys: Vec<Value> = comparison
             .contributors
             .iter()
             .filter_map(|group| serde_json::from_str(&group.key_json).ok())

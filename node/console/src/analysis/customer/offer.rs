@@ -38,11 +38,11 @@ pub(crate) async fn show(cx: Context) -> Result<Response> {
         return Err(missing());
     }
     let sql = format!("SELECT * FROM {TABLE} WHERE {}", any_of("offer_id", [cx.param("id")]));
-    let found = select(&cx, &sql, 1).await?;
-    let row = found.rows.first().ok_or_else(missing)?;
-    let shown = |column: &str, show: &dyn Fn(&str) -> String| match found.get(row, column) {
+    let offers = select(&cx, &sql, 1).await?;
+    let row = offers.rows.first().ok_or_else(missing)?;
+    let shown = |column: &str, show: &dyn Fn(&str) -> String| match offers.get(row, column) {
         Some(value) => show(value),
-        None if found.passport.is_masked(column) => HIDDEN.to_owned(),
+        None if offers.passport.is_masked(column) => HIDDEN.to_owned(),
         None => DASH.to_owned(),
     };
     let text = |column: &str| shown(column, &|value| value.to_owned());
@@ -53,16 +53,16 @@ pub(crate) async fn show(cx: Context) -> Result<Response> {
         })
     };
     let amount = |value: &str| {
-        let currency = found.get(row, "currency").unwrap_or_default();
+        let currency = offers.get(row, "currency").unwrap_or_default();
         format!("{} {currency}", Look::new("", None).or("number").show(value))
     };
     let fact = |label: &'static str, text: String| Fact { label, text };
-    let id = found.get(row, ID).unwrap_or_default();
-    let known = Directory::read(&cx, &tables, &any_of(ID, [id])).await?;
+    let id = offers.get(row, ID).unwrap_or_default();
+    let directory = Directory::read(&cx, &tables, &any_of(ID, [id])).await?;
     let body = Offer {
-        name: found.get(row, "offer").unwrap_or(cx.param("id")).to_owned(),
+        name: offers.get(row, "offer").unwrap_or(cx.param("id")).to_owned(),
         customer: text("customer_name"),
-        customer_href: known.customers.first().map(|own| href(&own.id)).unwrap_or_default(),
+        customer_href: directory.customers.first().map(|customer| href(&customer.id)).unwrap_or_default(),
         figures: vec![
             fact("Status", shown("offer_status", &fmt::label)),
             fact("Value", shown("offered", &amount)),
@@ -75,7 +75,7 @@ pub(crate) async fn show(cx: Context) -> Result<Response> {
             fact("Offer ID", text("offer_id")),
             fact("Agreement ID", text("agreement_id")),
         ],
-        passport: found.passport.clone(),
+        passport: offers.passport.clone(),
     };
     cx.render(page("customers", &body.name).parent("Customers", "/customers"), &body)
 }

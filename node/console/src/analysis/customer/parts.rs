@@ -27,12 +27,12 @@ impl Parts {
             }
             Ok(result) => result,
         };
-        let own = &mut self.passport;
-        own.is_restricted = result.passport.is_restricted;
-        own.snapshot = result.passport.snapshot;
-        own.tables.extend(result.passport.tables.iter().cloned());
-        own.notices = Vec::from_iter(BTreeSet::from_iter(
-            own.notices.iter().chain(&result.passport.notices).cloned(),
+        let passport = &mut self.passport;
+        passport.is_restricted = result.passport.is_restricted;
+        passport.snapshot = result.passport.snapshot;
+        passport.tables.extend(result.passport.tables.iter().cloned());
+        passport.notices = Vec::from_iter(BTreeSet::from_iter(
+            passport.notices.iter().chain(&result.passport.notices).cloned(),
         ));
         Ok(Some(result))
     }

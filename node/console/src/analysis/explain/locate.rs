@@ -55,11 +55,11 @@ async fn find(mut query: Query, [exact, rounded]: [u64; 2]) -> Result<Option<Rec
         let hashes = tokio::task::spawn_blocking(hash)
             .await
             .map_err(|e| Error::internal(e.to_string()))??;
-        for (at, found) in hashes.into_iter().enumerate() {
-            if found[0] == exact {
+        for (at, row_hashes) in hashes.into_iter().enumerate() {
+            if row_hashes[0] == exact {
                 return Ok(Some(batch.slice(at, 1)));
             }
-            if found[1] == rounded {
+            if row_hashes[1] == rounded {
                 similar = Some(batch.slice(at, 1));
                 candidates += 1;
             }

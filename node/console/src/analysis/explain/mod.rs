@@ -62,7 +62,7 @@ struct Explanation {
     inputs: Vec<Link>,
     mart: Option<pb::Mart>,
     notices: Vec<String>,
-    own: Option<Record>,
+    row_source: Option<Record>,
     checks: Vec<Markup>,
     history: Vec<Change>,
     heads: Vec<String>,
@@ -97,21 +97,21 @@ pub(super) async fn stored(cx: Context) -> Result<Response> {
         question: cx.param("question").to_owned(),
         limit: if wants_more { MORE_SOURCES } else { SOURCES },
     };
-    let found = match cx.admin().explain(request.clone()).await {
-        Ok(found) => found.into_inner(),
+    let explained = match cx.admin().explain(request.clone()).await {
+        Ok(response) => response.into_inner(),
         Err(status) => return choose_scope(&cx, status.into()).await,
     };
-    let mut body = explanation(&cx, &found);
-    body.table = Some(link(&found.table));
+    let mut body = explanation(&cx, &explained);
+    body.table = Some(link(&explained.table));
     body.key = request.key.join(", ");
-    if !found.question.is_empty() {
-        body.key.clone_from(&found.question);
+    if !explained.question.is_empty() {
+        body.key.clone_from(&explained.question);
     }
     if !wants_more {
         body.more_href = cx.link(&[("more", "1")]);
     }
     for (name, value) in
-        cells(&found.row_json).into_iter().filter(|(name, _)| !name.starts_with('_'))
+        cells(&explained.row_json).into_iter().filter(|(name, _)| !name.starts_with('_'))
     {
         body.row.push(Fact {
             href: cx.link(&[("column", name.as_str())]),
@@ -119,19 +119,19 @@ pub(super) async fn stored(cx: Context) -> Result<Response> {
             value: clip(&value, VALUE_CHARS),
         });
     }
-    if let Some(origin) = &found.origin {
-        let definition: Value = serde_json::from_str(&found.made_by).unwrap_or_default();
+    if let Some(origin) = &explained.origin {
+        let definition: Value = serde_json::from_str(&explained.made_by).unwrap_or_default();
         let operands = operands(&definition);
         for column in &operands {
             body.inputs
                 .push(Link { text: column.clone(), href: cx.link(&[("column", column.as_str())]) });
         }
-        body.inputs.extend(found.contributing_json.iter().map(|row| lookup_link(row)));
+        body.inputs.extend(explained.contributing_json.iter().map(|row| lookup_link(row)));
         let mut paths = paths(&cx, &request, operands).await?;
         paths.extend(definition["from"].as_str().map(str::to_owned));
-        body.own = Some(record(origin.clone(), &paths));
+        body.row_source = Some(record(origin.clone(), &paths));
     }
-    body.sources = sources(&cx, found.sources).await?;
+    body.sources = sources(&cx, explained.sources).await?;
     let title = format!("Trace {}", body.title);
     cx.render(static_page("tables", &title).parent("Tables", "/tables"), &body)
 }
@@ -167,9 +167,9 @@ pub(super) async fn queried(cx: Context, form: Form) -> Result<Response> {
         ));
     }
     let request = locate::request(&cx, sql::text(&form), form.get("cell")).await?;
-    let found = cx.admin().explain_query(request).await?.into_inner();
-    let mut body = explanation(&cx, &found);
-    body.sources = sources(&cx, found.sources).await?;
+    let explained = cx.admin().explain_query(request).await?.into_inner();
+    let mut body = explanation(&cx, &explained);
+    body.sources = sources(&cx, explained.sources).await?;
     cx.render(static_page("sql", &format!("Trace {}", body.title)).parent("SQL", "/sql"), &body)
 }
 
@@ -197,41 +197,41 @@ fn cells(json: &str) -> BTreeMap<String, String> {
     row.into_iter().map(|(name, value)| (name, plain(value.get()))).collect()
 }
 
-fn explanation(cx: &Context, found: &pb::ExplainResponse) -> Explanation {
-    let mut notices = [found.caveats.as_slice(), found.notices.as_slice()].concat();
-    if found.sources_truncated {
+fn explanation(cx: &Context, explained: &pb::ExplainResponse) -> Explanation {
+    let mut notices = [explained.caveats.as_slice(), explained.notices.as_slice()].concat();
+    if explained.sources_truncated {
         // Its notice names an option of the CLI.
         notices.pop();
     }
-    let is_cell = !found.column.is_empty();
+    let is_cell = !explained.column.is_empty();
     // A stored value is shown as it is.
     let shown =
-        |text: &str| if found.origin.is_some() { text.to_owned() } else { without_padding(text) };
+        |text: &str| if explained.origin.is_some() { text.to_owned() } else { without_padding(text) };
     let mut body = Explanation {
         reads_runs: cx.can(Action::ReadRuns),
-        title: if is_cell { found.column.clone() } else { "Row".to_owned() },
-        value: is_cell.then(|| shown(&plain(&found.value_json))),
-        mart: found.mart.clone(),
+        title: if is_cell { explained.column.clone() } else { "Row".to_owned() },
+        value: is_cell.then(|| shown(&plain(&explained.value_json))),
+        mart: explained.mart.clone(),
         notices,
-        is_truncated: found.truncated || found.sources_truncated,
-        other_rows: found.other_rows,
-        other_amount: shown(&found.other_amount),
+        is_truncated: explained.truncated || explained.sources_truncated,
+        other_rows: explained.other_rows,
+        other_amount: shown(&explained.other_amount),
         ..Explanation::default()
     };
-    if found.contributing_now {
+    if explained.contributing_now {
         body.notices
             .push("the rows of this build have expired, so the current rows are listed".to_owned());
     }
-    let mut definition = cells(&found.made_by);
-    if definition.is_empty() && !found.made_by.is_empty() {
-        definition.insert("definition".to_owned(), found.made_by.clone());
+    let mut definition = cells(&explained.made_by);
+    if definition.is_empty() && !explained.made_by.is_empty() {
+        definition.insert("definition".to_owned(), explained.made_by.clone());
     }
     definition.remove("name");
     body.definition = definition
         .into_iter()
         .map(|(name, value)| Fact { name, value, href: String::new() })
         .collect();
-    if let Some(verdict) = &found.verdict {
+    if let Some(verdict) = &explained.verdict {
         for (tone, what, names) in [
             ("bad", "failed", &verdict.failed_rules),
             ("warn", "warning", &verdict.warnings),
@@ -244,7 +244,7 @@ fn explanation(cx: &Context, found: &pb::ExplainResponse) -> Explanation {
             body.checks.insert(0, fmt::badge("ok", "valid"));
         }
     }
-    for change in found.history.iter().filter(|change| change.change != "update_before") {
+    for change in explained.history.iter().filter(|change| change.change != "update_before") {
         let kind = change.change.trim_end_matches("_after").to_owned();
         body.history.push(Change {
             kind,
@@ -252,7 +252,7 @@ fn explanation(cx: &Context, found: &pb::ExplainResponse) -> Explanation {
             value: clip(&plain(&change.value_json), VALUE_CHARS),
         });
     }
-    let rows: Vec<_> = found.contributing_json.iter().map(|row| cells(row)).collect();
+    let rows: Vec<_> = explained.contributing_json.iter().map(|row| cells(row)).collect();
     let names: BTreeSet<&String> = rows.iter().flat_map(BTreeMap::keys).collect();
     body.heads = names.into_iter().filter(|name| *name != "_key_scope").cloned().collect();
     body.heads.sort_by_key(|name| name == "_table");
@@ -290,8 +290,8 @@ async fn paths(
     for at in 0..MAX_DEFINITIONS {
         let Some(column) = columns.get(at).cloned() else { break };
         let request = pb::ExplainRequest { column, limit: 1, ..row.clone() };
-        let Some(found) = optional(cx.admin().explain(request).await)? else { continue };
-        let definition: Value = serde_json::from_str(&found.made_by).unwrap_or_default();
+        let Some(explained) = optional(cx.admin().explain(request).await)? else { continue };
+        let definition: Value = serde_json::from_str(&explained.made_by).unwrap_or_default();
         paths.extend(definition["from"].as_str().map(str::to_owned));
         columns.extend(operands(&definition));
     }
@@ -311,7 +311,7 @@ fn record(origin: pb::RecordOrigin, paths: &[String]) -> Record {
 }
 
 async fn sources(cx: &Context, sources: Vec<pb::SourceRow>) -> Result<Vec<Record>> {
-    let mut known: BTreeMap<(String, String, Vec<String>), Vec<String>> = BTreeMap::new();
+    let mut cached_paths: BTreeMap<(String, String, Vec<String>), Vec<String>> = BTreeMap::new();
     let mut records = Vec::new();
     for source in sources {
         let origin = source.origin.unwrap_or_default();
@@ -329,7 +329,7 @@ async fn sources(cx: &Context, sources: Vec<pb::SourceRow>) -> Result<Vec<Record
                     ("column", column),
                 ],
             );
-            if !known.contains_key(&kind) {
+            if !cached_paths.contains_key(&kind) {
                 let row = pb::ExplainRequest {
                     tenant: cx.tenant(),
                     table: table.to_owned(),
@@ -337,11 +337,11 @@ async fn sources(cx: &Context, sources: Vec<pb::SourceRow>) -> Result<Vec<Record
                     scope: source.scope,
                     ..Default::default()
                 };
-                let found = paths(cx, &row, source.columns).await?;
-                known.insert(kind.clone(), found);
+                let source_paths = paths(cx, &row, source.columns).await?;
+                cached_paths.insert(kind.clone(), source_paths);
             }
         }
-        let paths = known.get(&kind).map(Vec::as_slice).unwrap_or_default();
+        let paths = cached_paths.get(&kind).map(Vec::as_slice).unwrap_or_default();
         records.push(Record {
             title: format!("{table} {}", source.key),
             href,

@@ -159,15 +159,15 @@ async fn filter(
     }
     if is_open {
         let sql = ask.values(name, cx.param("find"))?;
-        let (found, error) = in_place(select(cx, &sql, MAX_VALUES).await)?;
-        note = match &found {
-            Some(found) if found.is_truncated => {
+        let (selected, error) = in_place(select(cx, &sql, MAX_VALUES).await)?;
+        note = match &selected {
+            Some(selected) if selected.is_truncated => {
                 format!("These are the first {MAX_VALUES} values. Search for others.")
             }
-            Some(found) if found.rows.is_empty() => "No value was found.".to_owned(),
+            Some(selected) if selected.rows.is_empty() => "No value was found.".to_owned(),
             _ => error,
         };
-        values.extend(found.into_iter().flat_map(|found| found.rows).flatten());
+        values.extend(selected.into_iter().flat_map(|selected| selected.rows).flatten());
     }
     let look = Look::of(ask, name);
     let item = |value: &Option<String>| Item {

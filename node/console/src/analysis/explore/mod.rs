@@ -62,9 +62,9 @@ pub(super) async fn show(cx: &Context) -> Result<Response> {
         metric: cx.param("metric").to_owned(),
         ..Default::default()
     };
-    let found = cx.admin().get_metric(request).await?.into_inner();
-    let metric = found.metric.unwrap_or_default();
-    let model = found.model.unwrap_or_default();
+    let definition = cx.admin().get_metric(request).await?.into_inner();
+    let metric = definition.metric.unwrap_or_default();
+    let model = definition.model.unwrap_or_default();
     let mut question = of_page(cx)?;
     if cx.param("by").is_empty() && cx.param("split").is_empty() && !metric.default_by.is_empty() {
         question.by.clone_from(&metric.default_by);

@@ -141,10 +141,10 @@ impl Graph {
 
     /// Adds the connectors that wrote a Silver table. Returns whether older commits were skipped.
     async fn add_connectors(&mut self, cx: &Context, table: &str) -> Result<bool> {
-        let found = optional(cx.admin().walk_lineage(walk(cx, table, 2, WALKED)).await)?
+        let graph = optional(cx.admin().walk_lineage(walk(cx, table, 2, WALKED)).await)?
             .unwrap_or_default();
         let ids: BTreeSet<String> =
-            found.nodes.iter().filter_map(|node| node.facts.get("connector").cloned()).collect();
+            graph.nodes.iter().filter_map(|node| node.facts.get("connector").cloned()).collect();
         for id in ids {
             let request = pb::GetConnectorRequest { tenant: cx.tenant(), connector: id.clone() };
             let connector = optional(cx.admin().get_connector(request).await)?;
@@ -156,7 +156,7 @@ impl Graph {
             self.add(&name, detail).href = href;
             self.edges.insert((name, table.to_owned()));
         }
-        Ok(found.truncated)
+        Ok(graph.truncated)
     }
 }
 
@@ -183,8 +183,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     let exists = is_known || focus.is_empty() || degree(&focus) > 0;
     // The API checks the right to see lineage, and finds all tables behind a view or a model.
     match cx.admin().walk_lineage(walk(&cx, &focus, 1, 200)).await {
-        Ok(found) if !is_known || focus.starts_with("metrics.") => {
-            for node in found.into_inner().nodes.iter().filter(|node| node.depth == 0) {
+        Ok(response) if !is_known || focus.starts_with("metrics.") => {
+            for node in response.into_inner().nodes.iter().filter(|node| node.depth == 0) {
                 graph.connect(node.label.split(' ').next().unwrap_or_default(), &focus);
             }
         }

@@ -128,18 +128,18 @@ struct Related {
 
 impl Related {
     async fn read(cx: &Context, deal: Deal<'_>, readable: &[String]) -> Result<Self> {
-        let own = |column: &str| literal(deal.get(column).unwrap_or_default());
+        let literal_of = |column: &str| literal(deal.get(column).unwrap_or_default());
         let value = |table: &'static str, condition: String, column: &'static str| async move {
             if !readable.iter().any(|name| name == table) {
                 return Ok::<_, Error>(None);
             }
-            let found = select(cx, &format!("SELECT * FROM {table} WHERE {condition}"), 1).await?;
-            Ok(found.rows.first().and_then(|row| found.get(row, column)).map(str::to_owned))
+            let selected = select(cx, &format!("SELECT * FROM {table} WHERE {condition}"), 1).await?;
+            Ok(selected.rows.first().and_then(|row| selected.get(row, column)).map(str::to_owned))
         };
-        let id = own(ID);
+        let id = literal_of(ID);
         let link = format!("source = 'opportunity' AND source_id = {id}");
         let visit = format!("{ID} = {id} AND opportunities = 1");
-        let solution = format!("solution_id = {}", own("partner_solution_id"));
+        let solution = format!("solution_id = {}", literal_of("partner_solution_id"));
         Ok(Self {
             customer_id: value("gold.customer_links", link, "customer_id").await?,
             solution: value("silver.partner_central_solution", solution, "title").await?,
@@ -223,7 +223,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         is_sandbox: deal.get("catalog") == Some("Sandbox"),
         figures: figures(deal, &related),
         details: details(deal, related),
-        notes: NOTES.iter().filter_map(|(label, own)| Fact::of(label, deal.text(own))).collect(),
+        notes: NOTES.iter().filter_map(|(label, column)| Fact::of(label, deal.text(column))).collect(),
         team: Team::of(deal),
         similar: Box::pin(Similar::to(&cx, deal)).await?,
         record: record.unwrap_or_default(),

@@ -162,7 +162,7 @@ impl Painter<'_> {
         let period = answer.query.bound.as_ref().and_then(|ask| ask.period(today).ok()?);
         let is_present = card.is_figure
             && answer.is_balance
-            && period.is_some_and(|own| own.start() <= today && today < own.end());
+            && period.is_some_and(|period| period.start() <= today && today < period.end());
         // Home has no period of its own, from which a block could differ.
         let words = match self.place {
             Place::Home if !is_present => dates.words(self.calendar),

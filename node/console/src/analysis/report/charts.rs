@@ -183,20 +183,20 @@ fn by_group(
     let unit = matrix.series[0].column;
     let mut bars = Vec::new();
     for line in matrix.lines.iter().take(most) {
-        let mut own = if is_stacked { stack(&matrix, line) } else { side_by_side(&matrix, line) };
-        if own.is_empty() {
-            own.push(Bar::default());
+        let mut group_bars = if is_stacked { stack(&matrix, line) } else { side_by_side(&matrix, line) };
+        if group_bars.is_empty() {
+            group_bars.push(Bar::default());
         }
         let label = matrix.axis.show(line.key);
         if is_stacked {
-            own[0].value = unit.brief(line.amounts().sum());
+            group_bars[0].value = unit.brief(line.amounts().sum());
         }
-        if own[0].title.is_empty() {
-            own[0].title = format!("{label}: {}", own[0].value);
+        if group_bars[0].title.is_empty() {
+            group_bars[0].title = format!("{label}: {}", group_bars[0].value);
         }
         // A bar without a label would continue the previous row.
-        own[0].label = if label.is_empty() { "(empty)".to_owned() } else { label };
-        bars.extend(own);
+        group_bars[0].label = if label.is_empty() { "(empty)".to_owned() } else { label };
+        bars.extend(group_bars);
     }
     let style = if is_stacked { Style::Stacked } else { Style::Plain };
     let chart = Bars::new(block.title.clone(), style, legend(&matrix), bars);

@@ -115,9 +115,9 @@ async fn picker(
     chosen: Option<&Option<String>>,
 ) -> Result<Picker> {
     let (sql, look) = source;
-    let found = select(cx, &sql, MAX_VALUES).await?;
-    let mut values = Vec::from_iter(found.rows.iter().map(|row| &row[0]));
-    values.retain(|value| value.is_some() || !found.passport.is_masked(dimension));
+    let selected = select(cx, &sql, MAX_VALUES).await?;
+    let mut values = Vec::from_iter(selected.rows.iter().map(|row| &row[0]));
+    values.retain(|value| value.is_some() || !selected.passport.is_masked(dimension));
     values.extend(chosen.filter(|value| !values.contains(value)));
     let offer = |value: &Option<String>| Offer {
         value: Filter::pair(dimension, value.as_deref()),
@@ -131,7 +131,7 @@ async fn picker(
         label: look.label,
         offers,
         is_set: chosen.is_some(),
-        is_partial: found.is_truncated,
+        is_partial: selected.is_truncated,
     })
 }
 
@@ -155,13 +155,13 @@ impl Controls {
             let filter = selection.filters.iter().find(|filter| filter.dimension == *dimension);
             if let Some(source) = done.iter().find_map(|done| source(done, dimension)) {
                 jobs.push(
-                    picker(cx, dimension, source, filter.and_then(|own| own.values.first()))
+                    picker(cx, dimension, source, filter.and_then(|filter| filter.values.first()))
                         .boxed(),
                 );
             }
         }
-        for found in answers.together(jobs).await {
-            controls.pickers.extend(in_place(found)?.0.filter(|picker| !picker.offers.is_empty()));
+        for outcome in answers.together(jobs).await {
+            controls.pickers.extend(in_place(outcome)?.0.filter(|picker| !picker.offers.is_empty()));
         }
         for Filter { dimension, values } in &selection.filters {
             for value in values {

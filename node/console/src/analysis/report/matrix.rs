@@ -122,10 +122,10 @@ impl<'a> Matrix<'a> {
         }
         let column = self.series[others[0].0].column;
         let rest = Series { name: format!("Other ({})", others.len()), column };
-        let own = |(at, _): &(usize, f64)| Series {
+        let series_at = |(at, _): &(usize, f64)| Series {
             name: self.series[*at].name.clone(),
             column: self.series[*at].column,
         };
-        self.series = kept.iter().map(own).chain([rest]).collect();
+        self.series = kept.iter().map(series_at).chain([rest]).collect();
     }
 }

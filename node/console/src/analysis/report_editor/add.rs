@@ -68,10 +68,10 @@ impl Proposal {
         let table = params.get("table");
         let text = sql::text(params);
         if table.is_empty() {
-            let one = only_statement(&text).ok_or_else(|| {
+            let statement = only_statement(&text).ok_or_else(|| {
                 Error::invalid("a report takes one query, without any SET statement before it")
             })?;
-            one.trim().clone_into(&mut block.sql);
+            statement.trim().clone_into(&mut block.sql);
         } else {
             block.title = clip(&fmt::label(table.rsplit('.').next().unwrap_or(table)), TITLE_CHARS);
             block.table = relation(table);
@@ -82,7 +82,7 @@ impl Proposal {
         let labels = || fields.iter().filter(|field| !field.data_type().is_numeric());
         block.by = labels().map(name).collect();
         block.dimensions =
-            labels().filter(|own| !own.data_type().is_temporal()).map(name).collect();
+            labels().filter(|field| !field.data_type().is_temporal()).map(name).collect();
         if !table.is_empty() {
             let column = |field: &Field| Column { name: name(field), ..Column::default() };
             block.columns = fields.iter().map(column).collect();
@@ -127,8 +127,8 @@ async fn respond(cx: &Context, params: &Params, saves: bool) -> Result<Response>
             Err(e) => frame = frame.rejected(e),
         }
     }
-    let own = store::list(cx).await?.into_iter().filter(|report| report.editable);
-    let reports = own.map(|report| (report.id, report.title)).chain([item("", "A new report")]);
+    let editable = store::list(cx).await?.into_iter().filter(|report| report.editable);
+    let reports = editable.map(|report| (report.id, report.title)).chain([item("", "A new report")]);
     let reports = Vec::from_iter(reports);
     let chosen = if saves { params.get("report").to_owned() } else { reports[0].0.clone() };
     let body = Adding {

@@ -168,12 +168,12 @@ fn fill(report: &mut Report, form: &Params) -> Result<()> {
     let chosen = form.all("filter");
     report.filters.retain(|name| chosen.contains(&name.as_str()));
     for name in chosen {
-        if report.filters.iter().all(|known| known != name) {
+        if report.filters.iter().all(|filter| filter != name) {
             report.filters.push(name.to_owned());
         }
     }
     for (at, block) in report.blocks.iter_mut().enumerate() {
-        let field = |name: &str| form.all(&format!("{name}.{at}")).first().map(|own| own.trim());
+        let field = |name: &str| form.all(&format!("{name}.{at}")).first().map(|text| text.trim());
         let ignored_dates = block.time.is_empty() && block.period == NONE;
         for (name, value) in
             [("title", &mut block.title), ("period", &mut block.period), ("time", &mut block.time)]
@@ -257,14 +257,14 @@ impl Offered {
                 Block { sql: block.sql.clone(), table: block.table.clone(), ..Block::default() };
             let fields = forms::fields(cx, &bare).await?;
             let named = |name: &String| item(name, &block.field(name, None).label);
-            let values = fields.iter().filter(|own| own.data_type().is_numeric());
-            let times = fields.iter().filter(|own| own.data_type().is_temporal());
+            let values = fields.iter().filter(|field| field.data_type().is_numeric());
+            let times = fields.iter().filter(|field| field.data_type().is_temporal());
             return Ok(Self {
-                values: values.filter(|own| !block.by.contains(own.name())).count(),
-                columns: fields.iter().map(|own| named(own.name())).collect(),
+                values: values.filter(|field| !block.by.contains(field.name())).count(),
+                columns: fields.iter().map(|field| named(field.name())).collect(),
                 dimensions: block.dimensions.iter().map(named).collect(),
                 grain: times.clone().next().map(|_| Grain::Day),
-                times: times.map(|own| named(own.name())).collect(),
+                times: times.map(|field| named(field.name())).collect(),
             });
         };
         let ask = bind(cx, question).await?;

@@ -111,7 +111,7 @@ pub(super) async fn fields(cx: &Context, block: &Block) -> Result<Vec<Field>> {
     // A table also has the columns of its lineage and tenant.
     let is_internal = |name: &str| name.starts_with('_') || name == "tenant_id";
     let shown =
-        schema.fields().iter().filter(|own| block.table.is_empty() || !is_internal(own.name()));
+        schema.fields().iter().filter(|field| block.table.is_empty() || !is_internal(field.name()));
     Ok(shown.map(|field| Field::clone(field)).collect())
 }
 

@@ -45,7 +45,7 @@ struct Shelf {
 #[derive(Template)]
 #[template(path = "analysis/report_editor/list.html")]
 struct List {
-    own: Shelf,
+    personal: Shelf,
     others: [Shelf; 2],
 }
 
@@ -80,13 +80,13 @@ impl Actions<'_> {
 
 async fn list(cx: Context) -> Result<Response> {
     let shelf = |title: &'static str| Shelf { title, entries: Vec::new() };
-    let [mut own, mut shared, mut packed] = ["Yours", "Shared with you", "Standard"].map(shelf);
+    let [mut personal, mut shared, mut packed] = ["Yours", "Shared with you", "Standard"].map(shelf);
     for stored in store::list(&cx).await? {
         // The report's own page says why it cannot be read.
         let report = Report::parse(&stored.definition).unwrap_or_default();
         let (shelf, note) = match (stored.editable, stored.pack.is_empty()) {
-            (true, _) if report.is_shared => (&mut own, "Listed for everyone".to_owned()),
-            (true, _) => (&mut own, String::new()),
+            (true, _) if report.is_shared => (&mut personal, "Listed for everyone".to_owned()),
+            (true, _) => (&mut personal, String::new()),
             (false, true) => (&mut shared, stored.owner),
             (false, false) => (&mut packed, String::new()),
         };
@@ -94,7 +94,7 @@ async fn list(cx: Context) -> Result<Response> {
         let description = report.description;
         shelf.entries.push(Entry { title: stored.title, description, href, note });
     }
-    cx.render(page("reports", "Reports"), &List { own, others: [shared, packed] })
+    cx.render(page("reports", "Reports"), &List { personal, others: [shared, packed] })
 }
 
 /// Renders the buttons in the heading of a report, and their dialogs.

@@ -190,7 +190,7 @@ impl Passport {
     fn entries(&self) -> Vec<&Entry> {
         let mut all: Vec<&Entry> = Vec::new();
         for entry in self.tables.iter().chain(self.tables.iter().flat_map(|t| &t.made_of)) {
-            if all.iter().all(|known| known.name() != entry.name()) {
+            if all.iter().all(|listed| listed.name() != entry.name()) {
                 all.push(entry);
             }
         }

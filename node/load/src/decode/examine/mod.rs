@@ -84,9 +84,9 @@ pub(crate) fn scan_beginning(
         pass.take(0, &mut start, batch)?;
         pass.advance(batch.records(), begun)?;
     }
-    pass.found.records.push(pass.records);
-    pass.found.evidence = pass.check.finish().map_err(spill_error)?;
-    Ok(pass.found)
+    pass.scan.records.push(pass.records);
+    pass.scan.evidence = pass.check.finish().map_err(spill_error)?;
+    Ok(pass.scan)
 }
 
 /// How Parquet files are read after their first records.
@@ -112,7 +112,7 @@ pub(crate) async fn scan(
     loop {
         client.progress(stage("examining", &group.name, 0));
         let mut pass = Pass::new(group, hints, load, client);
-        let Some(deeper) = Box::pin(pass.run(depth)).await? else { return Ok(pass.found) };
+        let Some(deeper) = Box::pin(pass.run(depth)).await? else { return Ok(pass.scan) };
         depth = deeper;
     }
 }
@@ -130,7 +130,7 @@ struct Pass<'a> {
     client: &'a Client,
     records: u64,
     reported: Instant,
-    found: Scan,
+    scan: Scan,
     check: KeyCheck,
     spellings: Spellings,
 }
@@ -145,7 +145,7 @@ impl<'a> Pass<'a> {
             client,
             records: 0,
             reported: Instant::now(),
-            found: Scan::default(),
+            scan: Scan::default(),
             check: KeyCheck::new(&[], 1),
             spellings: Spellings::default(),
         }
@@ -171,9 +171,9 @@ impl<'a> Pass<'a> {
                 }
             }
             self.check.end_file();
-            self.found.records.push(self.records - before);
+            self.scan.records.push(self.records - before);
         }
-        self.found.evidence = std::mem::take(&mut self.check).finish().map_err(spill_error)?;
+        self.scan.evidence = std::mem::take(&mut self.check).finish().map_err(spill_error)?;
         if has_columns && self.relevant_values() == Relevant::All {
             return Ok(Some(Depth::Records));
         }
@@ -187,7 +187,7 @@ impl<'a> Pass<'a> {
         let lake = self.inputs[file].lake.as_ref();
         let mut examiner = lake.map(|lake| Examiner::new(&lake.services, lake.tenant));
         let mut start = None;
-        let before = self.found.inference.records();
+        let before = self.scan.inference.records();
         while let Some(batch) = records.next().await? {
             let mut begun = Instant::now();
             let count = batch.records();
@@ -197,8 +197,8 @@ impl<'a> Pass<'a> {
                 batch.format = PayloadFormat::SheetJson;
             }
             let first = start.unwrap_or(before);
-            let has_begun = self.found.inference.records() - first >= FirstRows::LAST
-                && (start.is_some() || file >= self.found.beginnings.len());
+            let has_begun = self.scan.inference.records() - first >= FirstRows::LAST
+                && (start.is_some() || file >= self.scan.beginnings.len());
             match examiner.as_mut().filter(|_| has_begun) {
                 Some(examiner) => {
                     examiner.take(&mut self.examination(), batch).await?;
@@ -217,7 +217,7 @@ impl<'a> Pass<'a> {
     }
 
     fn examination(&mut self) -> Examination<'_> {
-        Examination { inference: &mut self.found.inference, check: &mut self.check }
+        Examination { inference: &mut self.scan.inference, check: &mut self.check }
     }
 
     /// Counts examined records. Fails if the load was cancelled.
@@ -238,7 +238,7 @@ impl<'a> Pass<'a> {
         start: &mut Option<u64>,
         batch: &RawBatch,
     ) -> Result<(), Error> {
-        let Scan { inference, key, beginnings, .. } = &mut self.found;
+        let Scan { inference, key, beginnings, .. } = &mut self.scan;
         if inference.is_empty() {
             let mut first = Inference::default();
             first.take_with(batch, |_, _, _| {});
@@ -272,8 +272,8 @@ impl<'a> Pass<'a> {
             (0..self.table().fields.len()).map(|at| self.check.reads(at)).collect();
         rest.read(|rows| {
             let begun = Instant::now();
-            let each = |record: u64, at: usize, text: &str| self.check.take(record, at, text);
-            self.found.inference.take_rows(rows, |at| wanted.get(at) == Some(&true), each)?;
+            let check_cell = |record: u64, at: usize, text: &str| self.check.take(record, at, text);
+            self.scan.inference.take_rows(rows, |at| wanted.get(at) == Some(&true), check_cell)?;
             self.check.end_batch()?;
             self.advance(rows.num_rows() as u64, begun).map_err(std::io::Error::other)?;
             Ok(true)
@@ -281,7 +281,7 @@ impl<'a> Pass<'a> {
     }
 
     fn table(&self) -> Table {
-        self.found.inference.finish(self.name, self.hints)
+        self.scan.inference.finish(self.name, self.hints)
     }
 
     fn relevant_values(&self) -> Relevant {
@@ -295,7 +295,7 @@ impl<'a> Pass<'a> {
             return None;
         }
         let fields = self.table().fields;
-        let key = &self.found.key;
+        let key = &self.scan.key;
         let is_settled = self.relevant_values() == Relevant::None;
         let version = version(self.name, &fields).filter(|_| !key.is_empty());
         is_settled.then(|| key.iter().copied().chain(version).collect())
@@ -310,7 +310,7 @@ impl<'a> Pass<'a> {
     /// Returns whether the key is unique and every row has a value in these columns.
     fn holds(&self, columns: &[usize]) -> bool {
         let table = self.table();
-        let Evidence { repeated, complete, .. } = self.found.evidence;
+        let Evidence { repeated, complete, .. } = self.scan.evidence;
         let is_complete = |at: &usize| table.fields[*at].nulls == 0 && complete == table.records;
         repeated == 0 && columns.iter().all(is_complete)
     }

@@ -80,7 +80,7 @@ impl Rest {
             ParquetRecordBatchReaderBuilder::new_with_metadata(File::open(path).ok()?, metadata);
         let has_more = builder.metadata().file_metadata().num_rows() > offset as i64;
         let limit = input.config["max_record_bytes"].as_u64();
-        let limit = limit.map_or(FilesConfig::default().max_record_bytes, |own| own as usize);
+        let limit = limit.map_or(FilesConfig::default().max_record_bytes, |bytes| bytes as usize);
         (has_more && is_flat(builder.schema())).then(|| Self {
             rows: builder.with_batch_size(BATCH_ROWS).with_offset(offset as usize),
             limit,

@@ -10,15 +10,15 @@ use crate::platform::metric_names::{CLUSTER_BEHIND, CLUSTER_LEADER, CLUSTER_NODE
 
 /// Describes unassigned work, with one message per reason.
 pub fn unplaced(solution: &Solution) -> Vec<String> {
-    let mut found: BTreeMap<String, (usize, usize)> = BTreeMap::new();
+    let mut by_reason: BTreeMap<String, (usize, usize)> = BTreeMap::new();
     for (unit, why) in &solution.unplaced {
-        let (shards, buckets) = found.entry(why.to_string()).or_default();
+        let (shards, buckets) = by_reason.entry(why.to_string()).or_default();
         match unit {
             UnitId::Shard(_) => *shards += 1,
             UnitId::Bucket(..) => *buckets += 1,
         }
     }
-    found
+    by_reason
         .into_iter()
         .map(|(why, (shards, buckets))| {
             format!("{shards} shards and {buckets} buckets cannot be assigned because {why}")

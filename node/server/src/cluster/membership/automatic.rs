@@ -87,18 +87,18 @@ async fn claim_next(store: &Store, instance: &str) -> Result<u64, Error> {
     Ok(id)
 }
 
-async fn wait_for_members(store: &Store, own: &str) -> Result<Vec<String>, Error> {
+async fn wait_for_members(store: &Store, local_address: &str) -> Result<Vec<String>, Error> {
     let seldom = LogThrottle::new(LOG_INTERVAL);
     loop {
-        let mut found: Vec<String> = match store.get(paths::NODE_ADDRESSES).await {
+        let mut addresses: Vec<String> = match store.get(paths::NODE_ADDRESSES).await {
             Ok(text) => String::from_utf8_lossy(&text).lines().map(str::to_owned).collect(),
             Err(e) if e.code() == ErrorCode::NotFound => Vec::new(),
             Err(e) => return Err(e.into()),
         };
         // A replacement can have its predecessor's address.
-        found.retain(|address| address != own);
-        if !found.is_empty() {
-            return Ok(found);
+        addresses.retain(|address| address != local_address);
+        if !addresses.is_empty() {
+            return Ok(addresses);
         }
         if seldom.is_due("") {
             let remedy = match ClusterMarker::read(store).await? {

@@ -45,23 +45,23 @@ impl DuplicateNodeDetector {
         if process.is_empty() {
             return NodeIdentity::Known;
         }
-        let known = self.0.entry(node).or_insert_with(fresh);
-        if known.process == process {
-            known.last = now;
+        let seen = self.0.entry(node).or_insert_with(fresh);
+        if seen.process == process {
+            seen.last = now;
             return NodeIdentity::Known;
         }
         // Two processes cannot listen on the same address.
-        if known.address == address || now.saturating_duration_since(known.last) > SILENT {
-            *known = fresh();
+        if seen.address == address || now.saturating_duration_since(seen.last) > SILENT {
+            *seen = fresh();
             return NodeIdentity::Known;
         }
-        match &known.other {
+        match &seen.other {
             Some((other, first)) if other == process => {
-                if known.last > *first + GRACE_PERIOD {
-                    return NodeIdentity::Duplicate(known.address.clone());
+                if seen.last > *first + GRACE_PERIOD {
+                    return NodeIdentity::Duplicate(seen.address.clone());
                 }
             }
-            _ => known.other = Some((process.to_owned(), now)),
+            _ => seen.other = Some((process.to_owned(), now)),
         }
         NodeIdentity::Unconfirmed
     }

@@ -34,7 +34,7 @@ impl Incarnation {
     /// Fails if the file cannot be read.
     pub fn open(data: &Path) -> Result<Self, Error> {
         let file = data.join("incarnation");
-        let known = match std::fs::read_to_string(&file) {
+        let stored = match std::fs::read_to_string(&file) {
             Ok(text) => text
                 .trim()
                 .parse()
@@ -42,7 +42,7 @@ impl Incarnation {
             Err(e) if e.kind() == std::io::ErrorKind::NotFound => 0,
             Err(e) => return Err(startup_error(&format!("reading {}", file.display()), e)),
         };
-        Ok(Self { file, mine: Arc::new(watch::Sender::new(known)), latest: Arc::default() })
+        Ok(Self { file, mine: Arc::new(watch::Sender::new(stored)), latest: Arc::default() })
     }
 
     /// Persists the catalog's incarnation.
@@ -78,23 +78,23 @@ impl Incarnation {
     /// `FailedPrecondition` with this node's incarnation.
     pub fn check(&self, caller: &MetadataMap) -> Result<(), Status> {
         let mine = *self.mine.borrow();
-        let theirs = incarnation_in(caller);
-        if mine == 0 || theirs == 0 || mine == theirs {
+        let peer_incarnation = incarnation_in(caller);
+        if mine == 0 || peer_incarnation == 0 || mine == peer_incarnation {
             return Ok(());
         }
         let mut metadata = MetadataMap::new();
         self.stamp(&mut metadata);
         let why = format!(
-            "cluster incarnation mismatch: this node has {mine} and the caller has {theirs}"
+            "cluster incarnation mismatch: this node has {mine} and the caller has {peer_incarnation}"
         );
         Err(Status::with_metadata(tonic::Code::FailedPrecondition, why, metadata))
     }
 
     /// Records the incarnation reported in a peer's error.
     pub fn observe_rejection(&self, refusal: &Status) {
-        let theirs = incarnation_in(refusal.metadata());
+        let peer_incarnation = incarnation_in(refusal.metadata());
         self.latest
-            .send_if_modified(|latest| theirs > std::mem::replace(latest, theirs.max(*latest)));
+            .send_if_modified(|latest| peer_incarnation > std::mem::replace(latest, peer_incarnation.max(*latest)));
     }
 
     /// Resolves when the cluster has been restored, after which this node must stop. A peer's report
@@ -145,9 +145,9 @@ mod tests {
 
     fn of(incarnation: u32) -> (tempfile::TempDir, Incarnation) {
         let dir = tempfile::tempdir().unwrap();
-        let made = Incarnation::open(dir.path()).unwrap();
-        made.set(incarnation).unwrap();
-        (dir, made)
+        let opened = Incarnation::open(dir.path()).unwrap();
+        opened.set(incarnation).unwrap();
+        (dir, opened)
     }
 
     fn call(from: &Incarnation, to: &Incarnation) -> Result<(), Status> {
@@ -179,8 +179,8 @@ mod tests {
 
     #[test]
     fn incarnation_survives_a_restart() {
-        let (dir, made) = of(1);
-        made.set(3).unwrap();
+        let (dir, incarnation) = of(1);
+        incarnation.set(3).unwrap();
         assert_eq!(*Incarnation::open(dir.path()).unwrap().mine.borrow(), 3);
     }
 }

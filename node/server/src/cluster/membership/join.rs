@@ -56,9 +56,9 @@ pub fn instance(data: &Path) -> Result<String, Error> {
     match std::fs::read_to_string(&path) {
         Ok(text) => Ok(text.trim().to_owned()),
         Err(e) if e.kind() == std::io::ErrorKind::NotFound => {
-            let made = Uuid::new_v4().to_string();
-            write_private(&path, made.as_bytes()).map_err(failed)?;
-            Ok(made)
+            let generated = Uuid::new_v4().to_string();
+            write_private(&path, generated.as_bytes()).map_err(failed)?;
+            Ok(generated)
         }
         Err(e) => Err(failed(e)),
     }
@@ -143,7 +143,7 @@ pub async fn redeem(
         let instance = request.instance.clone();
         let command = Command::UseJoinToken { hash, node: NodeId(request.node), instance };
         catalog.propose("join", command).await?;
-    } else if !shared.is_some_and(|own| bool::from(own.as_bytes().ct_eq(token.as_bytes()))) {
+    } else if !shared.is_some_and(|secret| bool::from(secret.as_bytes().ct_eq(token.as_bytes()))) {
         let message = "cluster.join_secret differs from that of the cluster";
         return Err(Error::new(ErrorCode::Unauthenticated, message));
     }
@@ -256,13 +256,13 @@ pub async fn request_admission(
 /// Returns `Conflict` with a remedy.
 pub fn may_join(catalog: &Catalog, request: &JoinRequest, votes: bool) -> Result<(), Error> {
     levels::check_build(request.level, &catalog.view().members().map_err(Error::from)?)?;
-    let known = catalog.view().get::<Nodes>(&NodeId(request.node)).map_err(Error::from)?;
+    let record = catalog.view().get::<Nodes>(&NodeId(request.node)).map_err(Error::from)?;
     let node = request.node;
-    match known {
-        Some(known) if known.state == NodeState::Left && !votes => {
+    match record {
+        Some(record) if record.state == NodeState::Left && !votes => {
             crate::cluster::refuse_removed(catalog, NodeId(node))
         }
-        Some(known) if known.instance == request.instance && !request.is_new => Ok(()),
+        Some(record) if record.instance == request.instance && !request.is_new => Ok(()),
         None if !(votes && request.is_new) => Ok(()),
         _ => Err(Error::new(
             ErrorCode::Conflict,

@@ -63,24 +63,24 @@ impl OwnStore {
         };
         let failed = |e: std::io::Error| startup_error(&format!("reading {url}"), e);
         // The lake may be the root of a file system, whose inode is the same on every disk.
-        let found =
+        let metadata =
             dir.join(paths::CLUSTER_MARKER).with_file_name("").metadata().map_err(failed)?;
-        let created = found.created().ok().and_then(|at| at.duration_since(UNIX_EPOCH).ok());
+        let created = metadata.created().ok().and_then(|at| at.duration_since(UNIX_EPOCH).ok());
         let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
         Ok(Place {
             url: StoreUrl::Local(dir.canonicalize().map_err(failed)?).to_string(),
             server: host.trim().to_owned(),
-            inode: Some(found.ino()),
+            inode: Some(metadata.ino()),
             created_at: created.map(|at| at.as_micros() as u64),
         })
     }
 
     /// Looks for another node's probe.
     pub async fn answer(&self, request: FindProbeRequest) -> Result<FindProbeAnswer, Error> {
-        let found = find(&self.settings, &request).await?;
+        let has_probe = find(&self.settings, &request).await?;
         let Place { url, server, inode, created_at } = self.place()?;
         let proven = self.is_proven.load(Ordering::Acquire);
-        Ok(FindProbeAnswer { found, proven, url, server, inode, created_at })
+        Ok(FindProbeAnswer { found: has_probe, proven, url, server, inode, created_at })
     }
 
     /// Runs `look` while the store has a new probe.
@@ -146,7 +146,7 @@ impl OwnStore {
         let mut poll = Poll::default();
         let mut refusal = None;
         while let Some((address, answer)) = calls.next().await {
-            let FindProbeAnswer { found, proven, url, server, inode, created_at } = match answer {
+            let FindProbeAnswer { found: has_probe, proven, url, server, inode, created_at } = match answer {
                 Ok(Ok(answer)) => answer.into_inner(),
                 Ok(Err(status)) if status.code() == tonic::Code::Unimplemented => {
                     poll.agreeing.push(address.clone());
@@ -154,8 +154,8 @@ impl OwnStore {
                 }
                 _ => continue,
             };
-            poll.is_disputed |= !found;
-            match (found, proven) {
+            poll.is_disputed |= !has_probe;
+            match (has_probe, proven) {
                 (true, true) => return Ok(Poll { is_confirmed: true, ..poll }),
                 (true, false) => {
                     poll.agreeing.push(address.clone());
@@ -190,8 +190,8 @@ impl OwnStore {
 
     /// Returns whether the store is readable and has not been restored since `incarnation`.
     pub async fn is_at(&self, incarnation: u32) -> bool {
-        let found = ClusterMarker::find(&self.settings).await;
-        matches!(found, Ok(Some(marker)) if marker.incarnation == u64::from(incarnation))
+        let stored_marker = ClusterMarker::find(&self.settings).await;
+        matches!(stored_marker, Ok(Some(marker)) if marker.incarnation == u64::from(incarnation))
     }
 }
 

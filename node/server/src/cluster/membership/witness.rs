@@ -107,7 +107,7 @@ pub(super) async fn claim(
     let seconds = DEFENDED_WITHIN.as_secs();
     tracing::info!(seconds, "this node has moved; checking that it no longer runs elsewhere");
     tokio::time::sleep(DEFENDED_WITHIN).await;
-    if read(&store, node).await?.is_some_and(|found| found.process != record.process) {
+    if read(&store, node).await?.is_some_and(|stored| stored.process != record.process) {
         return Ok(false);
     }
     record.address = Some(claim.address.to_owned());
@@ -124,7 +124,7 @@ pub(crate) async fn is_behind(store: &Store, node: NodeId, index: u64) -> Result
 pub async fn verify_disk(config: &Config, instance: &str, raft: &RaftRuntime) -> Error {
     let settings = store_config(config);
     let node = NodeId(config.node.id);
-    let found = raft.initial_hard_state();
+    let hard_state = raft.initial_hard_state();
     if !raft.vote_guard().holds() {
         return std::future::pending().await;
     }
@@ -140,13 +140,13 @@ pub async fn verify_disk(config: &Config, instance: &str, raft: &RaftRuntime) ->
             }
         }
     };
-    let Some(record) = record.filter(|w| w.instance == instance && w.promised.exceeds(&found))
+    let Some(record) = record.filter(|w| w.instance == instance && w.promised.exceeds(&hard_state))
     else {
         raft.vote_guard().end();
         return std::future::pending().await;
     };
     let had = record.promised.last_index;
-    let has = found.last_index;
+    let has = hard_state.last_index;
     if raft.members().voters().iter().eq([&node.0]) && had > has {
         return stale_disk_error(&config.node.data_dir, had, has);
     }
@@ -299,8 +299,8 @@ impl Witness {
     }
 
     async fn find_duplicate(&mut self) -> Result<Option<Error>, Error> {
-        let found = read(&self.store, self.node).await?;
-        match self.record.classify_writer(found.as_ref()) {
+        let stored = read(&self.store, self.node).await?;
+        match self.record.classify_writer(stored.as_ref()) {
             RecordWriter::Own => self.older = false,
             RecordWriter::Younger => self.write().await?,
             // This may be a stopped process's delayed write. A live process will write again.

@@ -190,13 +190,13 @@ fn save(
     key: &KeyPair,
     until: UnixTime,
 ) -> Result<IssuedCertificate, Error> {
-    let made = IssuedCertificate {
+    let issued = IssuedCertificate {
         cert: dir.join(format!("{name}.pem")),
         key: dir.join(format!("{name}.key")),
         valid_until: day(until),
     };
-    if made.cert.exists() {
-        return Err(exists(&made.cert));
+    if issued.cert.exists() {
+        return Err(exists(&issued.cert));
     }
     let written = |path: &Path, pem: &str, mode| {
         write_new(path, pem.as_bytes(), mode).map_err(|e| match e.kind() {
@@ -204,12 +204,12 @@ fn save(
             _ => invalid(format!("{} cannot be written: {e}", path.display())),
         })
     };
-    written(&made.key, &Zeroizing::new(key.serialize_pem()), 0o600)?;
-    written(&made.cert, &cert.pem(), 0o644).inspect_err(|_| {
+    written(&issued.key, &Zeroizing::new(key.serialize_pem()), 0o600)?;
+    written(&issued.cert, &cert.pem(), 0o644).inspect_err(|_| {
         // A leftover key would block the next attempt.
-        let _ = std::fs::remove_file(&made.key);
+        let _ = std::fs::remove_file(&issued.key);
     })?;
-    Ok(made)
+    Ok(issued)
 }
 
 fn exists(path: &Path) -> Error {
@@ -273,7 +273,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let dir = dir.path().join("new/certs");
         let ca = init(&dir).unwrap();
-        let made = issue(
+        let issued = issue(
             &dir,
             7,
             825,
@@ -281,17 +281,17 @@ mod tests {
         )
         .unwrap();
         assert_eq!(listed(&dir), ["ca.key", "ca.pem", "node-7.key", "node-7.pem"]);
-        assert_eq!((mode(&ca.key), mode(&made.key)), (0o600, 0o600));
+        assert_eq!((mode(&ca.key), mode(&issued.key)), (0o600, 0o600));
 
         let files =
-            PeerFiles { cert: made.cert.clone(), key: made.key.clone(), ca: ca.cert.clone() };
+            PeerFiles { cert: issued.cert.clone(), key: issued.key.clone(), ca: ca.cert.clone() };
         let peers = PeerTls::new(7, files).unwrap();
         let days =
             peers.valid_until().duration_since(std::time::SystemTime::now()).unwrap().as_secs()
                 / DAY.as_secs();
         assert!((824..=825).contains(&days), "{days}");
 
-        let der = CertificateDer::from_pem_file(&made.cert).unwrap();
+        let der = CertificateDer::from_pem_file(&issued.cert).unwrap();
         let cert = webpki::EndEntityCert::try_from(&der).unwrap();
         for name in ["node-7.lakewright", "db7.example", "10.0.0.7", "fd00::7"] {
             cert.verify_is_valid_for_subject_name(&ServerName::try_from(name).unwrap()).unwrap();
@@ -302,8 +302,8 @@ mod tests {
         );
 
         let listeners = TlsSection {
-            cert: Some(made.cert),
-            key: Some(made.key),
+            cert: Some(issued.cert),
+            key: Some(issued.key),
             ca: Some(ca.cert),
             insecure: false,
         };
@@ -360,8 +360,8 @@ mod tests {
     fn no_certificate_outlives_its_authority() {
         let dir = tempfile::tempdir().unwrap();
         let ca = init(dir.path()).unwrap();
-        let made = issue(dir.path(), 1, u32::MAX, &[]).unwrap();
-        assert_eq!(made.valid_until, ca.valid_until);
+        let issued = issue(dir.path(), 1, u32::MAX, &[]).unwrap();
+        assert_eq!(issued.valid_until, ca.valid_until);
 
         let in_eleven_years = UnixTime::since_unix_epoch(
             Duration::from_secs(UnixTime::now().as_secs()) + DAY * 365 * 11,

@@ -42,10 +42,10 @@ pub(crate) fn node_of(cert: &CertificateDer<'_>) -> Result<u64, rustls::Error> {
 
 /// Parses the certificates in a PEM file.
 pub(crate) fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, String> {
-    let found: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem).collect();
-    match found {
-        Ok(found) if found.is_empty() => Err("contains no PEM certificate".to_owned()),
-        Ok(found) => Ok(found),
+    let parsed: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem).collect();
+    match parsed {
+        Ok(certificates) if certificates.is_empty() => Err("contains no PEM certificate".to_owned()),
+        Ok(certificates) => Ok(certificates),
         Err(e) => Err(format!("is not valid PEM: {e}")),
     }
 }
@@ -134,10 +134,10 @@ impl ServerCertVerifier for NodeVerifier {
         _ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
-        let found = self.verify_server(cert, intermediates, now)?;
+        let node = self.verify_server(cert, intermediates, now)?;
         match server_name {
-            ServerName::DnsName(name) if name.as_ref() != node_name(found) => {
-                Err(IdentityError::OtherNode { found, wanted: name.as_ref().to_owned() }.into())
+            ServerName::DnsName(name) if name.as_ref() != node_name(node) => {
+                Err(IdentityError::OtherNode { node, wanted: name.as_ref().to_owned() }.into())
             }
             _ => Ok(ServerCertVerified::assertion()),
         }
@@ -209,8 +209,8 @@ impl ClientCertVerifier for NodeVerifier {
 enum IdentityError {
     #[error("the certificate must have exactly one DNS name of the form node-<id>.lakewright")]
     Nameless,
-    #[error("the certificate belongs to node {found}, but {wanted} was expected")]
-    OtherNode { found: u64, wanted: String },
+    #[error("the certificate belongs to node {node}, but {wanted} was expected")]
+    OtherNode { node: u64, wanted: String },
 }
 
 impl From<IdentityError> for rustls::Error {

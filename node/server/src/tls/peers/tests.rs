@@ -184,8 +184,8 @@ async fn plaintext_and_silent_peers_are_rejected() {
 async fn expired_certificate_is_rejected_with_its_date() {
     let dir = authority(&[1]);
     let then = UnixTime::since_unix_epoch(Duration::from_secs(1_750_000_000));
-    let made = ca::issue_at(then, dir.path(), 2, 10, &[]).unwrap();
-    assert_eq!(made.valid_until, "2025-06-25");
+    let issued = ca::issue_at(then, dir.path(), 2, 10, &[]).unwrap();
+    assert_eq!(issued.valid_until, "2025-06-25");
     let expired = "expired on 2025-06-25; create a new one";
     let at_start = PeerTls::new(2, files(dir.path(), 2)).err().unwrap();
     assert!(
@@ -233,8 +233,8 @@ async fn invalid_files_keep_the_old_certificate_and_are_reported_once() {
     let other = authority(&[1]);
     let one = tls(&dir, 1);
     let two = tls(&dir, 2);
-    let held = files(dir.path(), 1);
-    let good = fs::read(&held.cert).unwrap();
+    let node_files = files(dir.path(), 1);
+    let good = fs::read(&node_files.cert).unwrap();
     let reported = |why: &str| {
         let look = one.identity.reload_if_changed();
         assert!(
@@ -245,22 +245,22 @@ async fn invalid_files_keep_the_old_certificate_and_are_reported_once() {
     };
 
     assert_eq!(one.identity.reload_if_changed(), ReloadOutcome::Unchanged);
-    fs::write(&held.cert, &good[..good.len() / 2]).unwrap();
+    fs::write(&node_files.cert, &good[..good.len() / 2]).unwrap();
     reported("not valid PEM");
-    fs::write(&held.cert, "").unwrap();
+    fs::write(&node_files.cert, "").unwrap();
     reported("no PEM certificate");
-    fs::write(&held.cert, fs::read(dir.path().join("node-2.pem")).unwrap()).unwrap();
+    fs::write(&node_files.cert, fs::read(dir.path().join("node-2.pem")).unwrap()).unwrap();
     reported("it belongs to node 2");
-    fs::write(&held.cert, fs::read(other.path().join("node-1.pem")).unwrap()).unwrap();
+    fs::write(&node_files.cert, fs::read(other.path().join("node-1.pem")).unwrap()).unwrap();
     reported("not signed by the cluster's CA");
-    fs::remove_file(&held.cert).unwrap();
+    fs::remove_file(&node_files.cert).unwrap();
     reported("cannot be read");
     let (server, client) = handshake(&one, &two, Some(1)).await;
     talk(&mut server.unwrap(), &mut client.unwrap()).await;
 
-    fs::write(&held.cert, &good).unwrap();
+    fs::write(&node_files.cert, &good).unwrap();
     assert_eq!(one.identity.reload_if_changed(), ReloadOutcome::Reloaded);
-    fs::write(&held.key, fs::read(dir.path().join("node-2.key")).unwrap()).unwrap();
+    fs::write(&node_files.key, fs::read(dir.path().join("node-2.key")).unwrap()).unwrap();
     reported("the private key does not match the certificate");
 }
 

@@ -12,8 +12,8 @@ const WEEKDAYS: [&str; 7] =
 const LAST_COMMON_DAY: u8 = 28;
 const DEFAULT_TIME: &str = "08:00";
 
-pub(crate) fn parse(given: &pb::MailSchedule) -> Result<MailSchedule, Error> {
-    let day = match (given.every.as_str(), given.day.trim()) {
+pub(crate) fn parse(timing: &pb::MailSchedule) -> Result<MailSchedule, Error> {
+    let day = match (timing.every.as_str(), timing.day.trim()) {
         ("week", "") => MailDay::OfWeek(1),
         ("week", name) => match name.parse::<Weekday>() {
             Ok(weekday) => MailDay::OfWeek(weekday.number_from_monday() as u8),
@@ -27,7 +27,7 @@ pub(crate) fn parse(given: &pb::MailSchedule) -> Result<MailSchedule, Error> {
         },
         _ => return Err(invalid("a report is sent every week or every month")),
     };
-    let time = if given.time.is_empty() { DEFAULT_TIME } else { given.time.trim() };
+    let time = if timing.time.is_empty() { DEFAULT_TIME } else { timing.time.trim() };
     let time = NaiveTime::parse_from_str(time, "%H:%M")
         .map_err(|_| invalid(format!("{time:?} is not a time of day such as 08:00 or 17:30")))?;
     Ok(MailSchedule { day, hour: time.hour() as u8, minute: time.minute() as u8 })
@@ -90,10 +90,10 @@ mod tests {
             ("month", "last", "23:30", "2028-02-01T00:00:00Z", "2028-02-29T22:30:00Z"),
             ("month", "1", "00:15", "2027-01-09T00:00:00Z", "2027-01-31T23:15:00Z"),
         ] {
-            let given =
+            let timing =
                 pb::MailSchedule { every: every.into(), day: day.into(), time: time.into() };
-            let schedule = parse(&given).unwrap();
-            assert_eq!(message(schedule), given);
+            let schedule = parse(&timing).unwrap();
+            assert_eq!(message(schedule), timing);
             let served_until = microseconds(after);
             let mailing = Mailing { schedule, recipients: Vec::new(), served_until, round: None };
             assert_eq!(next_at(&mailing, "Europe/Berlin").unwrap(), Some(microseconds(expected)));

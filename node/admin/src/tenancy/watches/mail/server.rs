@@ -55,38 +55,38 @@ fn parse_console_url(text: &str) -> Result<String, Error> {
     }
 }
 
-pub(crate) fn parse(given: &pb::MailServer) -> Result<MailServer, Error> {
+pub(crate) fn parse(settings: &pb::MailServer) -> Result<MailServer, Error> {
     let is_plain =
         |text: &&String| text.len() <= MAX_TEXT_BYTES && !text.contains(char::is_control);
-    if ![&given.host, &given.username, &given.sender, &given.console_url].iter().all(is_plain) {
+    if ![&settings.host, &settings.username, &settings.sender, &settings.console_url].iter().all(is_plain) {
         return Err(invalid("each setting of a mail server must be one short line"));
     }
-    let host = given.host.trim().trim_matches(['[', ']']).to_lowercase();
+    let host = settings.host.trim().trim_matches(['[', ']']).to_lowercase();
     let is_name = host.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
     if host.is_empty() || !is_name && host.parse::<std::net::IpAddr>().is_err() {
         return Err(invalid("the host must be a name such as smtp.example.com, without a port"));
     }
-    let (security, default_port) = match given.security.as_str() {
+    let (security, default_port) = match settings.security.as_str() {
         "" | "starttls" => (MailSecurity::StartTls, 587),
         "tls" => (MailSecurity::Tls, 465),
         "none" if is_loopback(&host) => (MailSecurity::None, 25),
         "none" => return Err(invalid("only a mail server on localhost may lack encryption")),
         _ => return Err(invalid("the encryption must be starttls, tls or none")),
     };
-    let port = u16::try_from(given.port).map_err(|_| invalid("the port must be below 65536"))?;
-    let sender = given.sender.trim().to_owned();
+    let port = u16::try_from(settings.port).map_err(|_| invalid("the port must be below 65536"))?;
+    let sender = settings.sender.trim().to_owned();
     parse_sender(&sender)?;
-    if given.outside_recipients.len() > MAX_OUTSIDE_RECIPIENTS {
+    if settings.outside_recipients.len() > MAX_OUTSIDE_RECIPIENTS {
         return Err(invalid(format!("list at most {MAX_OUTSIDE_RECIPIENTS} outside recipients")));
     }
-    let outside = given.outside_recipients.iter().map(|entry| parse_outside_recipient(entry));
+    let outside = settings.outside_recipients.iter().map(|entry| parse_outside_recipient(entry));
     Ok(MailServer {
         host,
         port: if port == 0 { default_port } else { port },
         security,
-        username: given.username.trim().to_owned(),
+        username: settings.username.trim().to_owned(),
         sender,
-        console_url: parse_console_url(given.console_url.trim())?,
+        console_url: parse_console_url(settings.console_url.trim())?,
         outside_recipients: outside.collect::<Result<_, _>>()?,
     })
 }
@@ -225,9 +225,9 @@ impl MailServerHandler {
         request: Request<pb::TestMailServerRequest>,
     ) -> Result<pb::TestMailServerResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ManageMail)?;
-        let given = request.into_inner().recipient;
+        let requested = request.into_inner().recipient;
         let recipient =
-            parse_address(if given.is_empty() { &caller.principal.email } else { &given })?;
+            parse_address(if requested.is_empty() { &caller.principal.email } else { &requested })?;
         let account = account(self, &caller.tenant)?.map_err(refusal)?;
         let message = message::test(&account.sender, &recipient)?;
         account.connect().await.map_err(refusal)?.send(&message).await.map_err(refusal)?;

@@ -48,12 +48,12 @@ impl NodeChanges {
 
     /// Records the current node states.
     pub fn observe(&mut self, nodes: &[NodeRecord], now: Instant) {
-        let known = |n: &NodeRecord| {
+        let recorded = |n: &NodeRecord| {
             self.records.get(&n.id).copied().filter(|(since, _)| *since == n.since)
         };
         let changed = (!self.records.is_empty()).then_some(now);
         self.records =
-            nodes.iter().map(|n| (n.id, known(n).unwrap_or((n.since, changed)))).collect();
+            nodes.iter().map(|n| (n.id, recorded(n).unwrap_or((n.since, changed)))).collect();
     }
 }
 
