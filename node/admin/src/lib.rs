@@ -1,5 +1,9 @@
 //! The admin API. Each handler authorizes the caller, reads the catalog or proposes a command, and
 //! converts the result.
+//!
+//! A **handler** serves the calls of one area. The **caller** is the authenticated user, or
+//! **principal**, together with the tenant that the request targets. A **saved item**, which the
+//! catalog calls a bookmark, is a user's stored chart, query or report, without its result.
 
 // Proving that the futures of view statements are `Send` descends through the SQL syntax tree.
 #![recursion_limit = "256"]

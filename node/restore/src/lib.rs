@@ -1,5 +1,10 @@
 //! Restores a backup as a single-node cluster with the next incarnation number.
 //!
+//! A file is **unreferenced** if it is in the lake but the restored catalog does not know it. To
+//! **adopt** one is to commit it to that catalog. A shard's **chain** is the unreferenced Bronze
+//! files that continue its offsets without a gap. The last is **in doubt** if its writer may not
+//! have committed it.
+//!
 //! The newest valid backup and the journal supply the catalog. Later records are revalidated from
 //! their Bronze files and committed, and the node merges them into Silver at startup. The restore
 //! reports anything it cannot recover and suspends deletion for a week.

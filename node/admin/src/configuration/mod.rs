@@ -1,5 +1,10 @@
 //! Exports a tenant's configuration as [`files`], and makes a tenant match such files.
 //!
+//! A **resource** is one thing that the files declare, such as a connector or a user. A **change**
+//! describes how one resource differs from its files, and a **step** holds the calls that make it.
+//! A **plan** is the checked steps, and an **application** carries one out. To **prune** is to
+//! delete the resources that earlier files declared and these omit.
+//!
 //! Each of the [`kinds`], and the [`definitions`], compares its files with the catalog and checks the
 //! differences. Only a [`plan`] that is valid as a whole is applied, through the ordinary calls.
 

@@ -1,5 +1,8 @@
 //! Checks all files against the tenant, and then makes the changes in a safe order.
 //!
+//! To **rehearse** commands is to check that the catalog would accept them, without committing
+//! them.
+//!
 //! The catalog's limits are checked by rehearsing the commands. Definitions and access rules
 //! commit in one command, so a reader has both of the same version.
 

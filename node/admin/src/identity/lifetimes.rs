@@ -1,4 +1,6 @@
 //! How long the tokens last that people create for themselves.
+//!
+//! A session's **allowance** is the lifetime of the tokens that it may create and that outlast it.
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, IdentityCommand, Resource, Tagged as _};

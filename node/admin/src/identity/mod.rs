@@ -1,4 +1,8 @@
 //! Tokens and the ways to obtain one: other tokens, passwords and single sign-on.
+//!
+//! A **session** is the token of a sign-in. It ends with its **parent**, the token that created it,
+//! whereas an API token outlives its parent. An **invitation** is a token that only sets a
+//! password, and a **preview** is one with which an administrator reads as another user.
 
 pub(crate) mod accounts;
 mod approvals;

@@ -1,4 +1,8 @@
 //! Connectors, runs, schedules, dead letters, quality results and alerts.
+//!
+//! A **letter** is a dead letter, and is **open** until it is replayed, dismissed or resolved. A
+//! file is **held** while it waits for a person to decide how its table takes it. A **withdrawn**
+//! record is still in Bronze, but merges and rebuilds skip it.
 
 pub(crate) mod alerts;
 pub(crate) mod connect;

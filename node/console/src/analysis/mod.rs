@@ -1,4 +1,7 @@
 //! The screens that read data: tables, SQL, metrics, tracing, lineage and search.
+//!
+//! A result's **passport** reports the freshness and quality of the tables that its query read.
+//! `lakewright_reports` defines questions, reports and blocks.
 
 mod ask;
 pub(crate) mod catalog;

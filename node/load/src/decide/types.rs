@@ -1,4 +1,7 @@
 //! Explains type changes, and avoids those that a few stray values would cause.
+//!
+//! A **stray** value is text, such as a placeholder, in a field that would otherwise have another
+//! type.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -1,5 +1,8 @@
 //! Catalog backups, which `lakewright_restore` restores.
 //!
+//! The **journal** is a copy in the lake of the catalog's log entries. One of its objects is a
+//! **segment**, which is unrelated to a segment of a search index.
+//!
 //! A backup is a catalog snapshot at one log position, described by a [`record`]. Its parts are
 //! verified before the record is written ([`archive`]). The leader writes backups on a schedule
 //! ([`scheduler`]). The journal holds the changes since then.

@@ -1,5 +1,10 @@
 //! Clustering: peer connections, leader routing, membership and leader duties.
 //!
+//! A **member** is a node in Raft's membership, and a **peer** is another member. **Voters** elect
+//! the leader and form the quorum, while **learners** only replicate the log. A **draining** node
+//! is giving up its work. A node's **witness** is the record in the lake of its vote and log
+//! position.
+//!
 //! - [`peers`] and [`server`] make and serve calls authenticated by the cluster key.
 //! - [`log`] routes commands to the leader. Followers share [`proposals`], and reads [`rounds`].
 //! - [`barrier`] makes reads linearizable, and [`fresh`] applies it to the admin API.

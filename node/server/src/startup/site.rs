@@ -1,5 +1,9 @@
 //! Decides whether the store is the one that the catalog last used, before any actor starts. In any
 //! other, the catalog pauses the integrations until the lake is declared moved or cloned.
+//!
+//! A **place** is one way to reach a store, and the **site** is the catalog's record of the lake's
+//! places. An **integration** is something outside the lake that a copy must not disturb: a
+//! connector's source, a sink, a webhook, Glue or a mail server.
 
 use std::collections::BTreeSet;
 

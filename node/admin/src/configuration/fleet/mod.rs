@@ -1,5 +1,8 @@
 //! Plans, applies and reports on the configurations of many tenants.
 //!
+//! A **fleet** is the tenants of one such call. A **wave** is those with the same wave number, and
+//! the waves are applied in order.
+//!
 //! A call first makes a [`plan`] for every tenant, and starts the [`rollout`] only if all are valid.
 //! It keeps no state of its own, so the same call continues after a failure or a crash.
 

@@ -1,4 +1,7 @@
 //! Watches of saved questions and reports. The [`job`] computes each with its owner's rights.
+//!
+//! A **watch** says when and where the figures of a saved item are sent, for example to a webhook
+//! when one crosses a threshold.
 
 mod figures;
 mod job;
