@@ -29,23 +29,23 @@ pub fn serve(services: Arc<Services>, received: Messages) -> Messages {
 async fn run(services: Arc<Services>, mut call: Call) -> Result<(), WorkError> {
     let Header { tenant, catalog_version, compresses, task } = call.receive().await?;
     call.compresses = compresses;
-    let own = Arc::clone(&services);
+    let task_services = Arc::clone(&services);
     let own_splits = services.tasks.own_splits.load(Ordering::Relaxed);
     let is_busy = own_splits >= services.options.splits_per_node;
     let work: BoxFuture<'static, Result<(), WorkError>> = match task {
         // A node that is stopping needs these answered to finish its own merges.
         Task::Take => {
-            return Box::pin(rows::serve(&own, tenant, call.receive().await?, call)).await;
+            return Box::pin(rows::serve(&task_services, tenant, call.receive().await?, call)).await;
         }
         // Two busy nodes would only pay for exchanging their splits.
         Task::Examine | Task::Ingest | Task::Revalidate if is_busy => {
             return call.send(&Answer::Declined).await;
         }
-        Task::Examine => examine::serve(own, tenant, call.receive().await?, call).boxed(),
-        Task::Ingest => split::serve(own, tenant, call.receive().await?, call).boxed(),
-        Task::Revalidate => reader::serve(own, tenant, call.receive().await?, call).boxed(),
-        Task::Merge => key_buckets::serve(own, tenant, call.receive().await?, call).boxed(),
-        Task::MergeIndex => index::serve(own, tenant, call.receive().await?, call).boxed(),
+        Task::Examine => examine::serve(task_services, tenant, call.receive().await?, call).boxed(),
+        Task::Ingest => split::serve(task_services, tenant, call.receive().await?, call).boxed(),
+        Task::Revalidate => reader::serve(task_services, tenant, call.receive().await?, call).boxed(),
+        Task::Merge => key_buckets::serve(task_services, tenant, call.receive().await?, call).boxed(),
+        Task::MergeIndex => index::serve(task_services, tenant, call.receive().await?, call).boxed(),
     };
     let work = async {
         services.wait_for(|view| Ok((view.version()? >= catalog_version).then_some(()))).await?;

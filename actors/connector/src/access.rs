@@ -88,8 +88,8 @@ impl SourceReach {
     fn is_own(&self, real: &Path) -> bool {
         self.own
             .iter()
-            .map(|own| self::real(own))
-            .any(|own| real.starts_with(&own) || own.starts_with(real))
+            .map(|node_path| self::real(node_path))
+            .any(|node_path| real.starts_with(&node_path) || node_path.starts_with(real))
     }
 
     /// Returns an error message if a local path may not be read.
@@ -127,8 +127,8 @@ impl SourceReach {
 
     /// Returns the path of an allowed program, or an error message.
     pub fn resolve_program(&self, key: &str, name: &str) -> Result<PathBuf, String> {
-        let found = self.taps.iter().find(|path| path.file_name().is_some_and(|own| own == name));
-        found.cloned().ok_or_else(|| {
+        let tap = self.taps.iter().find(|path| path.file_name().is_some_and(|file_name| file_name == name));
+        tap.cloned().ok_or_else(|| {
             format!(
                 "{key}: program {name} is not allowed on this node; the node's operator can add \
                  it to sources.taps in cluster.toml"
@@ -150,7 +150,7 @@ impl SourceReach {
                 .map(|part| part.unwrap_or_default().trim().to_lowercase())
         };
         (!self.own_credentials
-            && self.own_roles.iter().chain(&self.node_role).any(|own| key(own) == key(arn)))
+            && self.own_roles.iter().chain(&self.node_role).any(|node_arn| key(node_arn) == key(arn)))
         .then(|| format!("role_arn: {arn} belongs to the node; create a role for this tenant"))
     }
 
@@ -221,8 +221,8 @@ fn follow(path: &Path, links: usize) -> PathBuf {
     loop {
         let link =
             || Some(follow(&at.parent()?.join(fs::read_link(at).ok()?), links.checked_sub(1)?));
-        if let Some(found) = at.canonicalize().ok().or_else(link) {
-            return missing.iter().rev().fold(found, |p, c| match c {
+        if let Some(resolved) = at.canonicalize().ok().or_else(link) {
+            return missing.iter().rev().fold(resolved, |p, c| match c {
                 Component::ParentDir => p.parent().map(Path::to_path_buf).unwrap_or(p),
                 Component::Normal(name) => p.join(name),
                 _ => p,

@@ -50,9 +50,9 @@ impl SourceError {
     }
 
     /// Creates the error for an unknown stream.
-    pub fn no_stream(name: &str, known: &[&str]) -> Self {
-        let known = known.join(", ");
-        Self::fatal(format!("stream {name:?} does not exist; available streams: {known}"))
+    pub fn no_stream(name: &str, available: &[&str]) -> Self {
+        let available = available.join(", ");
+        Self::fatal(format!("stream {name:?} does not exist; available streams: {available}"))
     }
 
     /// Creates the error for a backfill of a source that has no quota to conserve.

@@ -28,9 +28,9 @@ const SCHEMA_TTL: Duration = Duration::from_secs(3_600);
 
 /// The system's CA certificates, and those of the node's settings.
 pub static SYSTEM_CERTIFICATES: LazyLock<Vec<CertificateDer<'static>>> = LazyLock::new(|| {
-    let own = Outbound::current().ca.as_deref().unwrap_or_default();
+    let configured_pem = Outbound::current().ca.as_deref().unwrap_or_default();
     let mut all = rustls_native_certs::load_native_certs().certs;
-    all.extend(CertificateDer::pem_slice_iter(own.as_bytes()).flatten());
+    all.extend(CertificateDer::pem_slice_iter(configured_pem.as_bytes()).flatten());
     all
 });
 
@@ -210,12 +210,12 @@ impl<T> SchemaCache<T> {
         object: &str,
         fetch: impl Future<Output = Result<T, RequestError>>,
     ) -> Result<Arc<T>, RequestError> {
-        let known = self.0.lock().get(object).cloned();
-        if let Some((_, found)) = known.filter(|(at, _)| at.elapsed() < SCHEMA_TTL) {
-            return Ok(found);
+        let cached = self.0.lock().get(object).cloned();
+        if let Some((_, schema)) = cached.filter(|(at, _)| at.elapsed() < SCHEMA_TTL) {
+            return Ok(schema);
         }
-        let found = Arc::new(fetch.await?);
-        self.0.lock().insert(object.to_owned(), (Instant::now(), Arc::clone(&found)));
-        Ok(found)
+        let schema = Arc::new(fetch.await?);
+        self.0.lock().insert(object.to_owned(), (Instant::now(), Arc::clone(&schema)));
+        Ok(schema)
     }
 }

@@ -99,8 +99,8 @@ pub fn name(id: &str) -> &str {
 }
 
 /// Returns whether two IDs, of which one may lack its timestamp, identify the same request.
-pub fn is_same(one: &str, other: &str) -> bool {
-    one == other || name(one) == other || one == name(other)
+pub fn is_same(first: &str, other: &str) -> bool {
+    first == other || name(first) == other || first == name(other)
 }
 
 /// The inbox of a connector.
@@ -161,7 +161,7 @@ impl Inbox {
     async fn waiting_digest(&self, name: &str) -> Result<Option<Bytes>, StorageError> {
         match find(&self.waiting, name).await {
             Err(StorageError::Corrupt { .. }) => Ok(Some(Bytes::from_static(b"damaged"))),
-            found => Ok(found?.map(digest)),
+            contents => Ok(contents?.map(digest)),
         }
     }
 
@@ -195,9 +195,9 @@ impl Inbox {
     pub async fn forget_receipts(&self, ids: &[String]) -> Result<(), StorageError> {
         let mut receipts = self.receipts.list("");
         while let Some(receipt) = receipts.try_next().await? {
-            let own = receipt.location.to_string();
-            if ids.iter().any(|id| name(id) == own) {
-                self.receipts.delete(&own).await?;
+            let receipt_name = receipt.location.to_string();
+            if ids.iter().any(|id| name(id) == receipt_name) {
+                self.receipts.delete(&receipt_name).await?;
             }
         }
         Ok(())
@@ -209,14 +209,14 @@ impl Inbox {
     /// Returns object store errors.
     #[boxed]
     pub async fn waiting(&self) -> Result<Vec<Waiting>, StorageError> {
-        let mut found: Vec<_> = self.waiting.list("").try_collect().await?;
-        found.sort_by(|a, b| (a.last_modified, &a.location).cmp(&(b.last_modified, &b.location)));
+        let mut objects: Vec<_> = self.waiting.list("").try_collect().await?;
+        objects.sort_by(|a, b| (a.last_modified, &a.location).cmp(&(b.last_modified, &b.location)));
         let waiting = |o: ObjectMeta| Waiting {
             id: format!("{}@{}", o.location, o.last_modified.timestamp_millis()),
             size: o.size,
             modified: o.last_modified.timestamp_millis(),
         };
-        Ok(found.into_iter().map(waiting).collect())
+        Ok(objects.into_iter().map(waiting).collect())
     }
 
     /// Lists pending requests in order of arrival, omitting none that precedes a listed one.

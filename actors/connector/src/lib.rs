@@ -290,7 +290,7 @@ pub trait Connector: Send + Sync + 'static {
     /// Returns a stream's estimate from [`Self::discover`]. Sources without estimates can override
     /// this to avoid the request.
     async fn estimate(&self, stream: &str) -> Option<(u64, u64)> {
-        self.discover().await.ok()?.into_iter().find(|found| found.name == stream)?.estimate
+        self.discover().await.ok()?.into_iter().find(|info| info.name == stream)?.estimate
     }
     /// Returns the columns that the source declares, in order, even if the stream is empty.
     async fn columns(&self, _: &str) -> Result<Vec<DeclaredColumn>, SourceError> {

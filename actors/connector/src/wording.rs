@@ -39,8 +39,8 @@ pub fn s3_reason(error: &str) -> String {
         let (_, rest) = error.split_once(&format!("<{name}>"))?;
         Some(rest.split_once('<')?.0)
     };
-    let found = element("Code").zip(element("Message"));
-    found.map(|(code, message)| format!(" ({code}: {message})")).unwrap_or_default()
+    let code_and_message = element("Code").zip(element("Message"));
+    code_and_message.map(|(code, message)| format!(" ({code}: {message})")).unwrap_or_default()
 }
 
 #[cfg(test)]

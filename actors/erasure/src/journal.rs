@@ -167,9 +167,9 @@ pub async fn reinstate(
         };
         let tenant = request.tenant;
         let number = request.number;
-        let known = services.catalog.view().get::<SubjectErasures>(&(tenant, number))?;
+        let stored_erasure = services.catalog.view().get::<SubjectErasures>(&(tenant, number))?;
         let is_known =
-            known.is_some_and(|k| !k.step.is_open() && (k.is_lifted || !request.is_lifted));
+            stored_erasure.is_some_and(|k| !k.step.is_open() && (k.is_lifted || !request.is_lifted));
         if is_known || services.catalog.view().get::<Tenants>(&tenant)?.is_none() {
             continue;
         }

@@ -79,11 +79,11 @@ impl Pass {
 
     /// Returns the instant before which a table's data has expired at `at`, if it ever expires.
     pub(crate) fn cutoff(&self, table: &Table, at: i64) -> Option<i64> {
-        let own = self.policy.cutoff(table.layer, at).filter(|_| !table.has_closed_rows())?;
+        let table_cutoff = self.policy.cutoff(table.layer, at).filter(|_| !table.has_closed_rows())?;
         // Quality results are the only evidence that a Silver row was delivered again unchanged.
         let renews_silver = table.layer == Layer::System && table.name == QUALITY_RESULTS;
         let silver = self.policy.cutoff(Layer::Silver, at).filter(|_| renews_silver);
-        Some(silver.map_or(own, |silver| silver.min(own)))
+        Some(silver.map_or(table_cutoff, |silver| silver.min(table_cutoff)))
     }
 
     pub(crate) fn tables(&self) -> Result<Vec<Table>> {
@@ -127,10 +127,10 @@ impl Pass {
                 }
                 Ok(None)
             });
-            let found =
+            let first_match =
                 search.await.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))??;
-            if found.is_some() {
-                return Ok(found);
+            if first_match.is_some() {
+                return Ok(first_match);
             }
         }
         Ok(None)

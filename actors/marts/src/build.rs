@@ -131,9 +131,9 @@ fn start<'a>(
         return Ok(Start::Full(if is_unchecked { UNCHECKED } else { "the first build" }));
     };
     let view = services.catalog.view();
-    let known = &task.inputs_known;
+    let inputs = &task.inputs_known;
     let is_new_day = task.begins_day(&last.build);
-    let is_dated = known.has_date || !task.is_repeatable;
+    let is_dated = inputs.has_date || !task.is_repeatable;
     Ok(match task.mode {
         Mode::Full => Start::Full("a rebuild was requested"),
         _ if last.build.pack != task.pack.pack.hash() => Start::Full("the pack changed"),
@@ -155,7 +155,7 @@ fn start<'a>(
         _ if is_new_day && last.build.refresh.is_none() => Start::Full(FIRST_OF_DAY),
         _ if is_new_day && is_dated => Start::AllKeys(last, FIRST_OF_DAY),
         Mode::Unchecked => Start::AllKeys(last, UNCHECKED),
-        Mode::Auto if is_dated && known.has_moved_day => {
+        Mode::Auto if is_dated && inputs.has_moved_day => {
             Start::AllKeys(last, "an input changed for the first time today")
         }
         Mode::Auto => Start::Changes(last),
@@ -241,17 +241,17 @@ pub(crate) async fn commit(
     commit: CommitGold,
 ) -> Result<Built, Error> {
     let tenant = commit.tenant;
-    let own = commit.build.clone();
+    let attempted_build = commit.build.clone();
     let committed = services.catalog.propose("node", Command::CommitGold(commit)).await;
     let build = match committed.map_err(Error::from) {
-        Ok(_) => own,
+        Ok(_) => attempted_build,
         Err(e) if e.code == ErrorCode::Conflict => {
             let covers = |last: &GoldBuild| {
-                last.snapshot > own.snapshot
-                    || own.is_incremental() && (last.date, &last.inputs) == (own.date, &own.inputs)
+                last.snapshot > attempted_build.snapshot
+                    || attempted_build.is_incremental() && (last.date, &last.inputs) == (attempted_build.date, &attempted_build.inputs)
             };
             let last = crate::last(&services.catalog.view(), tenant, mart)?;
-            last.filter(|last| last.pack == own.pack && covers(last)).ok_or(e)?
+            last.filter(|last| last.pack == attempted_build.pack && covers(last)).ok_or(e)?
         }
         Err(e) => return Err(e),
     };

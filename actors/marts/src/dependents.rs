@@ -29,15 +29,15 @@ pub async fn marts(
     let view = services.catalog.view();
     let mut changed: BTreeSet<(Layer, String)> =
         tables.iter().map(|table| (table.layer, table.name.clone())).collect();
-    let mut found = Vec::new();
+    let mut dependents = Vec::new();
     loop {
         let (readers, others): (Vec<_>, _) =
             rest.into_iter().partition(|mart| may_read(&view, mart, &changed));
         if readers.is_empty() {
-            return Ok(found);
+            return Ok(dependents);
         }
-        found.extend(readers.into_iter().map(|reader| (reader.mart.layer, reader.mart.name)));
-        changed.extend(found.iter().cloned());
+        dependents.extend(readers.into_iter().map(|reader| (reader.mart.layer, reader.mart.name)));
+        changed.extend(dependents.iter().cloned());
         rest = others;
     }
 }
@@ -47,7 +47,7 @@ fn may_read(view: &View<'_>, mart: &Status, tables: &BTreeSet<(Layer, String)>) 
         let (schema, name) = read.split_once('.').unwrap_or_default();
         tables
             .iter()
-            .any(|(layer, own)| layer.as_str() == schema && own == stored_table(*layer, name))
+            .any(|(layer, table_name)| layer.as_str() == schema && table_name == stored_table(*layer, name))
     };
     let was_read = |input: &GoldInput| {
         view.table(input.table).is_ok_and(|table| tables.contains(&(table.layer, table.name)))
@@ -123,9 +123,9 @@ impl IndexGoal {
         let since = (self.tenant, u64::try_from(built_at).unwrap_or_default());
         let alerts = view.between::<Alerts>(&since, &(self.tenant, u64::MAX), usize::MAX)?;
         let mut alerts = alerts.into_iter().rev().map(|(_, alert)| alert);
-        let found = alerts.find(|alert| {
+        let failure = alerts.find(|alert| {
             alert.kind == "mart_failed" && alert.subject == part && alert.at > built_at
         });
-        Ok(found.map(|alert| alert.display_message()))
+        Ok(failure.map(|alert| alert.display_message()))
     }
 }

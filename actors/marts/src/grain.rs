@@ -167,14 +167,14 @@ mod tests {
 
     #[test]
     fn duplicate_key_is_reported_with_its_row_count() {
-        let one = rows(&[
+        let batch = rows(&[
             (Some("won"), Some(2025)),
             (Some("won"), Some(2026)),
             (None, Some(2026)),
             (Some("won"), None),
         ]);
-        assert_eq!(checked(&["stage", "year"], std::slice::from_ref(&one)), Ok(()));
-        let error = checked(&["stage"], std::slice::from_ref(&one)).unwrap_err();
+        assert_eq!(checked(&["stage", "year"], std::slice::from_ref(&batch)), Ok(()));
+        let error = checked(&["stage"], std::slice::from_ref(&batch)).unwrap_err();
         assert!(
             error.starts_with("mart sums has 3 rows with stage = won, but its grain"),
             "{error}"
@@ -182,7 +182,7 @@ mod tests {
         // Null keys are equal, even across batches.
         let error = checked(
             &["stage", "year"],
-            &[one.clone(), rows(&[(None, Some(2026)), (Some("won"), None), (Some("won"), None)])],
+            &[batch.clone(), rows(&[(None, Some(2026)), (Some("won"), None), (Some("won"), None)])],
         )
         .unwrap_err();
         assert!(
@@ -191,6 +191,6 @@ mod tests {
             "{error}"
         );
         // A mart without a grain is not checked.
-        assert_eq!(checked(&[], &[one.clone(), one]), Ok(()));
+        assert_eq!(checked(&[], &[batch.clone(), batch]), Ok(()));
     }
 }

@@ -50,8 +50,8 @@ impl PolicyJob {
                 continue;
             }
             let choice = PresetChoice { name, ..PresetChoice::default() };
-            if let Some(found) = self.0.session(tenant, None)?.apply_preset(&choice).await? {
-                let change = GrantCommand::Replace { rules: found.rules, action: found.action };
+            if let Some(preset) = self.0.session(tenant, None)?.apply_preset(&choice).await? {
+                let change = GrantCommand::Replace { rules: preset.rules, action: preset.action };
                 self.0.catalog().propose("node", Command::Grants(tenant, change)).await?;
             }
         }

@@ -74,11 +74,11 @@ impl Proposal {
 
     /// Returns the proposed versions, including that of the views.
     pub(crate) fn versions(&self) -> impl Iterator<Item = &Arc<LoadedPack>> {
-        self.packs.iter().map(|own| &own.pack).chain(&self.views)
+        self.packs.iter().map(|proposed| &proposed.pack).chain(&self.views)
     }
 
     pub(crate) fn files(&self) -> Vec<&[(String, Vec<u8>)]> {
-        self.packs.iter().map(|own| own.pack.files.as_slice()).collect()
+        self.packs.iter().map(|proposed| proposed.pack.files.as_slice()).collect()
     }
 
     /// Returns a copy of a session in which the proposed versions are pinned.
@@ -147,7 +147,7 @@ pub(crate) fn planned(
     pack: &str,
     live: Option<&Table>,
 ) -> Table {
-    let made = Table {
+    let new_table = Table {
         id: spec.id,
         tenant_id: tenant,
         layer: spec.layer,
@@ -177,7 +177,7 @@ pub(crate) fn planned(
         records_path: None,
         encoding: None,
     };
-    let table = live.cloned().unwrap_or(made);
+    let table = live.cloned().unwrap_or(new_table);
     Table {
         schema_ipc: spec.schema_ipc.clone(),
         streams: spec.streams.clone(),

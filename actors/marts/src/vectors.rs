@@ -135,11 +135,11 @@ impl Build<'_> {
         for some in missing.chunks(BATCH_SIZE) {
             let passages = open.passages(some)?;
             let texts: Vec<&str> = passages.iter().map(|hit| hit.passage.as_str()).collect();
-            let made = match embedder.embed_passages(self.tenant, model, &texts).await {
+            let embeddings = match embedder.embed_passages(self.tenant, model, &texts).await {
                 Err(_) if !new.texts.is_empty() || new.refused > 0 => break,
-                made => made?,
+                outcome => outcome?,
             };
-            for ((chunk, hit), outcome) in some.iter().zip(&passages).zip(made) {
+            for ((chunk, hit), outcome) in some.iter().zip(&passages).zip(embeddings) {
                 let vector = match outcome {
                     Ok(vector) => vector,
                     Err(why) => {
@@ -253,7 +253,7 @@ pub async fn build(
     let begun = Instant::now();
     let name = vectors_of(&index.name);
     services.outages.check().map_err(|why| Error::new(ErrorCode::Unavailable, why))?;
-    let (snapshot, (texts, chunks), (last, mut known)) = {
+    let (snapshot, (texts, chunks), (last, mut segment_files)) = {
         let view = services.catalog.view();
         (view.version()?, stored(&view, tenant, &index.name)?, stored(&view, tenant, &name)?)
     };
@@ -261,8 +261,8 @@ pub async fn build(
         .ok_or_else(|| Error::new(ErrorCode::NotFound, "the text index has not been built yet"))?;
     // The texts of a damaged segment are embedded again.
     let damaged = services.catalog.view().damage_for(tenant)?;
-    known.retain(|file| damaged.iter().all(|damage| damage.path != file.path));
-    let build = Build { services, engine, tenant, index, name: &name, chunks, known };
+    segment_files.retain(|file| damaged.iter().all(|damage| damage.path != file.path));
+    let build = Build { services, engine, tenant, index, name: &name, chunks, known: segment_files };
     let wanted = build.extend(model_of(index)?).await;
     let outgoing = match &last {
         Some(last) if !wanted.as_ref().is_ok_and(|wanted| wanted.is_whole) => {
@@ -297,7 +297,7 @@ pub async fn build(
         built_at: 0,
         refresh: None,
     };
-    files.retain(|file| build.known.iter().all(|known| known.id != file.id));
+    files.retain(|file| build.known.iter().all(|segment| segment.id != file.id));
     lakewright_storage::crash::point("platinum.files.written");
     let spec = spec(tenant, &name, &index.subject(), &search_vectors())?;
     let commit = CommitGold { tenant, spec, build: record, files, vectors: Vec::new() };
@@ -313,7 +313,7 @@ pub async fn compact(
     index: &SearchIndex,
 ) -> Result<(), Error> {
     let name = vectors_of(&index.name);
-    let (snapshot, (_, chunks), (last, known)) = {
+    let (snapshot, (_, chunks), (last, segment_files)) = {
         let view = services.catalog.view();
         (view.version()?, stored(&view, tenant, &index.name)?, stored(&view, tenant, &name)?)
     };
@@ -321,13 +321,13 @@ pub async fn compact(
     let mut ids = Vec::new();
     let mut files = Vec::new();
     let mut rows = 0;
-    let versions: BTreeSet<&str> = known.iter().map(version_of).collect();
+    let versions: BTreeSet<&str> = segment_files.iter().map(version_of).collect();
     for version in versions {
-        let own: Vec<_> = known.iter().filter(|f| version_of(f) == version).cloned().collect();
+        let version_files: Vec<_> = segment_files.iter().filter(|f| version_of(f) == version).cloned().collect();
         let store = services.store.inner().as_ref();
-        let open = engine.segments().open(store, chunks.clone(), own.clone()).await?;
+        let open = engine.segments().open(store, chunks.clone(), version_files.clone()).await?;
         rows = open.vectors().count().max(rows);
-        for (at, (file, live)) in own.iter().zip(open.vectors().sizes()).enumerate() {
+        for (at, (file, live)) in version_files.iter().zip(open.vectors().sizes()).enumerate() {
             if live as u64 == file.rows {
                 ids.push(file.id);
             } else if live > 0 {

@@ -173,8 +173,8 @@ impl Follower {
 
     async fn list(&mut self, store: &dyn Store, prefix: &str, now: i64) -> Result<(), Error> {
         let page = with_timeout(store.list(prefix, self.cursor.as_deref())).await?;
-        let own = page.ids.iter().filter_map(|id| id.strip_prefix(prefix));
-        self.present.extend(own.filter_map(|id| u128::from_str_radix(id, 16).ok()));
+        let digests = page.ids.iter().filter_map(|id| id.strip_prefix(prefix));
+        self.present.extend(digests.filter_map(|id| u128::from_str_radix(id, 16).ok()));
         self.listed_at = page.next.is_none().then_some(now);
         self.cursor = page.next;
         // During a model change, the store holds the rows of both models.

@@ -107,19 +107,19 @@ async fn open(sink: &Sink, secret: &str, reach: &SourceReach) -> Result<Box<dyn 
 /// Returns the sink's index. One that no active pack defines is no longer updated.
 fn index_of(services: &Services, sink: &Sink) -> Result<SearchIndex, Error> {
     let pins = services.catalog.view().scan::<PackPins>(&sink.tenant_id)?;
-    let mut known = Vec::new();
+    let mut indexes = Vec::new();
     for (_, hash) in pins {
         let pack = services.packs.pack(&services.catalog, &hash);
         let pack = pack.map_err(|e| unavailable(e.to_string()))?;
-        known.extend(pack.search().iter().filter(|i| i.model.is_some()).cloned());
+        indexes.extend(pack.search().iter().filter(|i| i.model.is_some()).cloned());
     }
-    if let Some(index) = known.iter().find(|index| index.name == sink.index) {
+    if let Some(index) = indexes.iter().find(|index| index.name == sink.index) {
         return Ok(index.clone());
     }
-    let known: Vec<&str> = known.iter().map(|index| index.name.as_str()).collect();
-    let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
+    let available: Vec<&str> = indexes.iter().map(|index| index.name.as_str()).collect();
+    let available = if available.is_empty() { "none".to_owned() } else { available.join(", ") };
     let why = format!(
-        "no pack in use has a search index {:?} with a model (available: {known})",
+        "no pack in use has a search index {:?} with a model (available: {available})",
         sink.index
     );
     Err(Error::new(ErrorCode::NotFound, why))

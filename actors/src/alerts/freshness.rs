@@ -122,14 +122,14 @@ fn read_snapshot(
     catalog: &Catalog,
     packs: &PackCache,
     tenant: TenantId,
-    known: &mut Rules,
+    rules_by_pack: &mut Rules,
     used: &mut HashSet<String>,
 ) -> Result<TenantSnapshot, WorkError> {
     let pins: Vec<String> =
         catalog.view().scan::<PackPins>(&tenant)?.into_iter().map(|(_, hash)| hash).collect();
     let mut rules: HashMap<String, AgeRule> = HashMap::new();
     for hash in pins {
-        let of_pack = match known.get(&hash) {
+        let of_pack = match rules_by_pack.get(&hash) {
             Some(of_pack) => Arc::clone(of_pack),
             None => {
                 let pack = packs.pack(catalog, &hash)?;
@@ -144,7 +144,7 @@ fn read_snapshot(
                 };
                 let all: Arc<Vec<AgeRule>> =
                     Arc::new(pack.entities().iter().flat_map(of_entity).collect());
-                known.insert(hash.clone(), Arc::clone(&all));
+                rules_by_pack.insert(hash.clone(), Arc::clone(&all));
                 all
             }
         };
@@ -191,9 +191,9 @@ impl TenantSnapshot {
 }
 
 /// Returns the alert to raise for a table, if any.
-pub fn evaluate(now: i64, known: &TableState<'_>, tenant: TenantId) -> Option<Alert> {
-    let table = known.table;
-    let (kind, message) = match (known.rule, known.arrived, known.alerted) {
+pub fn evaluate(now: i64, state: &TableState<'_>, tenant: TenantId) -> Option<Alert> {
+    let table = state.table;
+    let (kind, message) = match (state.rule, state.arrived, state.alerted) {
         (Some(rule), Some(at), false) if now - at > rule.max_age => (
             "freshness",
             format!(
@@ -289,9 +289,9 @@ mod tests {
     #[test]
     fn alert_includes_age_and_remedy() {
         let rule = rule();
-        let known =
+        let state =
             TableState { table: "order", rule: Some(&rule), arrived: Some(START), alerted: false };
-        let alert = evaluate(START + 30 * HOUR, &known, tenant()).unwrap();
+        let alert = evaluate(START + 30 * HOUR, &state, tenant()).unwrap();
         assert_eq!((alert.subject.as_str(), alert.kind.as_str()), ("order", "freshness"));
         assert_eq!(
             alert.message,

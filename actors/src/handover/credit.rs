@@ -29,8 +29,8 @@ pub struct Permit {
 impl Permit {
     /// Releases all but one of `parts` equal parts.
     pub(crate) fn shrink(&mut self, parts: usize) {
-        for own in [&mut self.node, &mut self.tenant] {
-            drop(own.split(own.num_permits() - own.num_permits().div_ceil(parts.max(1))));
+        for permit in [&mut self.node, &mut self.tenant] {
+            drop(permit.split(permit.num_permits() - permit.num_permits().div_ceil(parts.max(1))));
         }
     }
 }
@@ -116,12 +116,12 @@ mod tests {
         let credit = Credit::new(100 << 10, 60 << 10);
         let a = TenantId::generate();
         let b = TenantId::generate();
-        let held = credit.try_acquire(a, 50 << 10).unwrap();
+        let permit = credit.try_acquire(a, 50 << 10).unwrap();
         assert!(credit.try_acquire(a, 20 << 10).is_none(), "over the tenant's share");
         let other = credit.try_acquire(b, 50 << 10).unwrap();
         assert!(credit.try_acquire(b, 5 << 10).is_none(), "over the node's budget");
         assert_eq!(credit.in_use(), 100 << 10);
-        drop(held);
+        drop(permit);
         assert!(credit.try_acquire(b, 5 << 10).is_some());
         drop(other);
         assert_eq!(credit.in_use(), 0);

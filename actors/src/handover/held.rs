@@ -99,7 +99,7 @@ pub(crate) struct Holdings(Registry);
 impl Holdings {
     pub fn find(&self, tenant: TenantId, id: Uuid) -> Option<Arc<Holding>> {
         let holding = self.0.lock().get(&id).cloned();
-        holding?.upgrade().filter(|own| own.tenant == tenant)
+        holding?.upgrade().filter(|holding| holding.tenant == tenant)
     }
 
     /// Holds rows on `node`, which is this one.

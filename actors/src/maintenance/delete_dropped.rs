@@ -64,8 +64,8 @@ async fn sweep_uploads(services: &Services) -> Result<(), WorkError> {
             waiting::delete(&services.store, &upload.folder, |_| true).await?;
         }
     }
-    let mut found = services.store.list(UPLOAD_ROOT);
-    while let Some(object) = found.try_next().await? {
+    let mut objects = services.store.list(UPLOAD_ROOT);
+    while let Some(object) = objects.try_next().await? {
         if object.last_modified.timestamp_micros() < now - KEEP_US {
             services.store.delete(object.location.as_ref()).await?;
         }

@@ -118,7 +118,7 @@ async fn sweep_uncommitted(
     now: i64,
 ) -> Result<u64, WorkError> {
     // A table that is created later cannot commit files this old.
-    let known: HashSet<String> = {
+    let live_roots: HashSet<String> = {
         let view = services.catalog.view();
         let dropped = view.all::<DroppedTables>()?.into_iter().map(|(_, table)| table);
         view.tables(tenant)?.into_iter().chain(dropped).map(|table| table.root).collect()
@@ -129,7 +129,7 @@ async fn sweep_uncommitted(
         let path = object.location.to_string();
         if let Ok(Key::Gold { mart, file, .. }) = path.parse::<Key>()
             && is_orphan(file, false, now)
-            && !known.contains(&gold_root(tenant, &mart))
+            && !live_roots.contains(&gold_root(tenant, &mart))
         {
             services.store.delete(&path).await?;
             deleted += 1;

@@ -132,7 +132,7 @@ pub async fn erase_tenant(services: &Services, tenant: TenantId) -> Result<u64, 
         services.catalog.propose("node", Command::Erase(tenant)).await?;
     }
     services.check_store().await?;
-    let mut found = 0;
+    let mut object_count = 0;
     let mut objects = 0;
     let mut bytes = 0;
     for root in tenant_roots(tenant) {
@@ -146,12 +146,12 @@ pub async fn erase_tenant(services: &Services, tenant: TenantId) -> Result<u64, 
         });
         let mut deleted = deleted.try_buffer_unordered(CONCURRENCY);
         while let Some(size) = deleted.next().await.transpose()? {
-            found += 1;
+            object_count += 1;
             objects += u64::from(size.is_some());
             bytes += size.unwrap_or(0);
         }
     }
-    services.catalog.propose("node", Command::Erased { tenant, found, objects, bytes }).await?;
+    services.catalog.propose("node", Command::Erased { tenant, found: object_count, objects, bytes }).await?;
     tracing::info!(%tenant, objects, bytes, "erased a deleted tenant's objects");
     Ok(objects)
 }

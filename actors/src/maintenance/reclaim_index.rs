@@ -91,10 +91,10 @@ impl Reclaimer {
         services: &Services,
         is_alone: bool,
     ) -> Result<(), WorkError> {
-        let held = services.catalog.store().pins.held();
-        let lasting = if is_alone { BTreeSet::new() } else { &held & &self.readers };
-        self.is_due |= held != self.readers;
-        self.readers = held;
+        let pins = services.catalog.store().pins.held();
+        let lasting = if is_alone { BTreeSet::new() } else { &pins & &self.readers };
+        self.is_due |= pins != self.readers;
+        self.readers = pins;
         let recorded = services.catalog.view().get::<ReaderPins>(&services.node)?;
         if lasting != recorded.unwrap_or_default() {
             let command = IndexCommand::PinReaders(services.node, lasting);

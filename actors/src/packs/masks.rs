@@ -38,7 +38,7 @@ impl Extension<'_> {
             let lost = self.old.fields().iter().find(|old| {
                 self.lacking.contains(&old.name)
                     && (old.pii
-                        || rules.masks.iter().any(|own| own.is_on(table.id, &old.name, None)))
+                        || rules.masks.iter().any(|mask| mask.is_on(table.id, &old.name, None)))
             });
             let Some(lost) = lost else { return Ok(None) };
             let names = Vec::from_iter(added.iter().map(|new| new.name.as_str())).join(", ");

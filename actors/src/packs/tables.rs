@@ -195,7 +195,7 @@ fn plan_entities(
             format!("wider: {}", names.join(", "))
         });
         let mut notices = renaming.map(|renaming| renaming.describe(entity)).unwrap_or_default();
-        let reshaped = renaming.filter(|own| own.reshapes()).map(|_| notices.join("; "));
+        let reshaped = renaming.filter(|renaming| renaming.reshapes()).map(|_| notices.join("; "));
         let has_left =
             table.as_ref().map(|table| view.is_defined(table)).transpose()? == Some(false);
         let lacks_expired = (has_left || table.is_none())
@@ -279,8 +279,8 @@ pub fn plan_revision(
     require_allowed(&plans)?;
     let old = services.packs.pack(&services.catalog, table.pack.as_deref().unwrap_or_default())?;
     let renames = [renames, &renamed_columns(entity_of(&old, table)?, entity)].concat();
-    let known = with_dropped_columns(&services.catalog.view(), table)?;
-    let mut rows = revise(&known, table.last_field_id, &entity.silver_schema(), &renames);
+    let stored_schema = with_dropped_columns(&services.catalog.view(), table)?;
+    let mut rows = revise(&stored_schema, table.last_field_id, &entity.silver_schema(), &renames);
     note_former_names(&schema(table)?, &mut rows)?;
     let before = schema(&services.catalog.view().table(table.changes.unwrap_or(table.id))?)?;
     let mut changes = follow(None, &entity.changes_schema(), &rows);
@@ -326,9 +326,9 @@ pub fn entity_of<'a>(pack: &'a Pack, table: &Table) -> Result<&'a Entity, Error>
 
 /// Returns the old and new names of the columns that differ in name but not in their source.
 pub fn renamed_columns(old: &Entity, new: &Entity) -> Vec<(String, String)> {
-    let only_in = |own: &Entity, other: &Entity| -> BTreeMap<String, String> {
+    let only_in = |entity: &Entity, other: &Entity| -> BTreeMap<String, String> {
         let fields =
-            own.fields().iter().filter(|f| other.fields().iter().all(|o| o.name != f.name));
+            entity.fields().iter().filter(|f| other.fields().iter().all(|o| o.name != f.name));
         let source = |source: &FieldSource| match source {
             FieldSource::Path(path, _) => path.primary_text(),
             other => format!("{other:?}"),
@@ -466,8 +466,8 @@ fn lookups(entity: &Entity) -> Option<TableLookups> {
     tables.sort();
     tables.dedup();
     let mut definition = format!("{:?}", (&columns, entity.lookups()));
-    let own = columns.iter().filter_map(|(name, _)| entity.of_record(name));
-    own.for_each(|f| definition.push_str(&f.name));
+    let record_fields = columns.iter().filter_map(|(name, _)| entity.of_record(name));
+    record_fields.for_each(|f| definition.push_str(&f.name));
     Some(TableLookups {
         tables,
         definition: format!("{:032x}", xxhash_rust::xxh3::xxh3_128(definition.as_bytes())),

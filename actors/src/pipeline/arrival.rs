@@ -60,8 +60,8 @@ impl Arrival {
         if last_scan != self.last_scan {
             let feeds = view.feeds(shard.tenant_id, &shard.stream)?;
             let version = match feeds.iter().find(|of| of.shard.id == shard.id) {
-                Some(own) if own.is_loaded() => load_version(&feeds, run.scan),
-                Some(own) if has_own_versions(&own.connector) => 0,
+                Some(feed) if feed.is_loaded() => load_version(&feeds, run.scan),
+                Some(feed) if has_own_versions(&feed.connector) => 0,
                 _ if feeds.iter().any(Feed::is_loaded) => last_scan as i64,
                 _ => 0,
             };

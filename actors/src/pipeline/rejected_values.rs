@@ -38,10 +38,10 @@ impl PipelineOutput {
         let texts = extract::texts(decoded, path)?;
         let all = self.bronze["_offset"].as_primitive::<Int64Type>().values();
         let offsets = self.dead_letters["address_offset"].as_primitive::<Int64Type>().values();
-        let mut found = Vec::new();
+        let mut rejected_values = Vec::new();
         for (of, offset) in self.dead_letters["entity"].as_string::<i32>().iter().zip(offsets) {
             let row = all.partition_point(|other| other < offset);
-            let is_malformed = decoded.columns().iter().all(|own| own.is_null(row));
+            let is_malformed = decoded.columns().iter().all(|column| column.is_null(row));
             if of != Some(entity.name()) || is_malformed {
                 continue;
             }
@@ -50,8 +50,8 @@ impl PipelineOutput {
                 false => (state.is_rejected(row) && texts.is_valid(row))
                     .then(|| texts.value(row).to_owned()),
             };
-            found.push((*offset as u64, value));
+            rejected_values.push((*offset as u64, value));
         }
-        Ok(found)
+        Ok(rejected_values)
     }
 }

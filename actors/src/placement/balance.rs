@@ -28,17 +28,17 @@ pub(super) fn max_movable_weight(busy: f64, idle: f64, capacity: f64) -> f64 {
 /// This terminates because each target ends up less busy than its source was. The result is stable
 /// because the last pass over all nodes finds no move, and the next round repeats it.
 pub(super) fn balance(plan: &mut Plan<'_>, limit: usize) -> bool {
-    let mut held = vec![Vec::new(); plan.nodes.len()];
+    let mut held_by_node = vec![Vec::new(); plan.nodes.len()];
     for unit in 0..plan.units.len() {
         if let (Ok(pool), Some(node)) = (plan.pool[unit], plan.place[unit]) {
             let is_unmoved = plan.original[unit] == Some(node);
             if !(is_unmoved && plan.units[unit].is_pinned) {
-                held[node].push((pool, is_unmoved, plan.weight[unit], unit));
+                held_by_node[node].push((pool, is_unmoved, plan.weight[unit], unit));
             }
         }
     }
-    let held = held.into_iter().map(Held::from_iter).collect();
-    let mut round = Round { steps: 4 * plan.units.len() + 1, plan, held, limit, more: false };
+    let held_by_node = held_by_node.into_iter().map(Held::from_iter).collect();
+    let mut round = Round { steps: 4 * plan.units.len() + 1, plan, held: held_by_node, limit, more: false };
     loop {
         let before = round.steps;
         round.more = false;
@@ -104,13 +104,13 @@ impl Round<'_, '_> {
                 return;
             }
             // Prefer units that are moving anyway, since redirecting them is free.
-            let mut found = self.find(&levels, from, moving);
-            if found.is_none() && (self.limit > 0 || !self.more) {
-                found = self.find(&levels, from, unmoved);
-                self.more |= found.is_some() && self.limit == 0;
-                found = found.filter(|_| self.limit > 0);
+            let mut next_move = self.find(&levels, from, moving);
+            if next_move.is_none() && (self.limit > 0 || !self.more) {
+                next_move = self.find(&levels, from, unmoved);
+                self.more |= next_move.is_some() && self.limit == 0;
+                next_move = next_move.filter(|_| self.limit > 0);
             }
-            let Some((unit, to)) = found else {
+            let Some((unit, to)) = next_move else {
                 end = Excluded(busiest);
                 continue;
             };
@@ -159,9 +159,9 @@ impl Round<'_, '_> {
         let max_weight = enough.min(max_movable_weight(busy, idle, capacity)) as u64;
         let mut fitting =
             self.held[from].range(scope.up_to(max_weight)).rev().take(MAX_CANDIDATES).peekable();
-        let half = fitting.peek().map_or(0, |held| held.2 / 2);
-        let alike = fitting.take_while(|held| held.2 >= half);
-        let best = alike.min_by_key(|held| self.fragmentation(held.3, from, to, scope.large));
+        let half = fitting.peek().map_or(0, |entry| entry.2 / 2);
+        let alike = fitting.take_while(|entry| entry.2 >= half);
+        let best = alike.min_by_key(|entry| self.fragmentation(entry.3, from, to, scope.large));
         Some((best.unwrap_or(smallest).3, to))
     }
 

@@ -24,10 +24,10 @@ pub fn is_placed(problem: &Problem, solution: &Solution) -> Result<(), String> {
     if named.iter().collect::<BTreeSet<_>>().len() != named.len() {
         return Err("a unit is listed twice".into());
     }
-    let known: BTreeMap<UnitId, Option<NodeId>> =
+    let current_nodes: BTreeMap<UnitId, Option<NodeId>> =
         problem.units.iter().map(|u| (u.id, u.at)).collect();
     if let Some((id, node)) =
-        solution.moves.iter().find(|(id, node)| known.get(id).is_none_or(|at| *at == Some(*node)))
+        solution.moves.iter().find(|(id, node)| current_nodes.get(id).is_none_or(|at| *at == Some(*node)))
     {
         return Err(format!("{id:?} is unknown or already on node {node}"));
     }

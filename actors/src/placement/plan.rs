@@ -51,13 +51,13 @@ impl<'a> Plan<'a> {
         units.sort_by_key(|u| u.id);
         let (pools, pool) = pools(&nodes, &units);
         let (tenants, tenant) = tenants(&units);
-        let found = |id: NodeId| nodes.binary_search_by_key(&id, |n| n.id).ok();
+        let node_index = |id: NodeId| nodes.binary_search_by_key(&id, |n| n.id).ok();
         let original: Vec<Option<usize>> = units
             .iter()
             .zip(&pool)
             .map(|(unit, pool)| {
                 unit.at
-                    .and_then(found)
+                    .and_then(node_index)
                     .filter(|node| pool.is_ok_and(|p| pools[p].binary_search(node).is_ok()))
             })
             .collect();
@@ -123,7 +123,7 @@ fn pools(
     units: &[&PlacementUnit],
 ) -> (Vec<Vec<usize>>, Vec<Result<usize, Unplaced>>) {
     let mut pools = Vec::new();
-    let mut known = BTreeMap::new();
+    let mut sets = BTreeMap::new();
     let mut cache = BTreeMap::new();
     let pool = units
         .iter()
@@ -131,7 +131,7 @@ fn pools(
             let bucket = matches!(unit.id, UnitId::Bucket(..));
             *cache.entry((bucket, &unit.wants, &unit.refused_by)).or_insert_with(|| {
                 rules::allowed(nodes, bucket, &unit.wants, &unit.refused_by).map(|allowed| {
-                    *known.entry(allowed).or_insert_with_key(|allowed| {
+                    *sets.entry(allowed).or_insert_with_key(|allowed| {
                         pools.push(allowed.clone());
                         pools.len() - 1
                     })

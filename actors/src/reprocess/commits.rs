@@ -100,9 +100,9 @@ impl<'a> Commits<'a> {
         test: fn(&BronzeCommit, &Table) -> bool,
     ) -> Result<Option<BronzeCommit>, Error> {
         loop {
-            let found = self.page.find(|(_, commit)| test(commit, self.table));
-            if found.is_some() || self.from > self.upto {
-                return Ok(found.map(|(_, commit)| commit));
+            let matching = self.page.find(|(_, commit)| test(commit, self.table));
+            if matching.is_some() || self.from > self.upto {
+                return Ok(matching.map(|(_, commit)| commit));
             }
             tokio::task::yield_now().await;
             let page = self

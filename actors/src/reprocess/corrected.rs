@@ -150,8 +150,8 @@ struct Search {
 impl Search {
     /// Hashes a file name, without the prefix that differs between uploads.
     fn file(&self, name: &str) -> u64 {
-        let own = name.split_once('-').filter(|_| self.is_upload).map_or(name, |(_, own)| own);
-        xxh3_64(own.as_bytes())
+        let original_name = name.split_once('-').filter(|_| self.is_upload).map_or(name, |(_, rest)| rest);
+        xxh3_64(original_name.as_bytes())
     }
 
     /// Returns the hashes that a line may share with its correction.
@@ -192,9 +192,9 @@ impl Search {
             }
         }
         for block in &blocks {
-            for (own, (file, at)) in files.range(block.0..block.0 + block.1) {
+            for (rejected_offset, (file, at)) in files.range(block.0..block.0 + block.1) {
                 for (offset, (other_file, position, hash)) in others.range(around(block)) {
-                    let is_in_order = offset.cmp(own) == position.cmp(&self.rejected[*at].position);
+                    let is_in_order = offset.cmp(rejected_offset) == position.cmp(&self.rejected[*at].position);
                     if other_file == file && is_in_order {
                         self.by_neighbour.entry(*hash).or_default().push(*at);
                     }
@@ -212,16 +212,16 @@ impl Search {
         other: &Shard,
     ) -> Result<Vec<Range<u64>>, WorkError> {
         let mut windows = Vec::<Range<u64>>::new();
-        let mut known = (CommitSeq(0), 0);
+        let mut cached = (CommitSeq(0), 0);
         for line in &mut self.rejected {
             line.later = line.offset + 1;
             if other.id != shard {
                 let view = services.catalog.view();
                 let commit = view.commit_of(RecordAddress { shard, offset: line.offset })?.seq;
-                if commit != known.0 {
-                    known = (commit, first_after(&view, other, commit)?);
+                if commit != cached.0 {
+                    cached = (commit, first_after(&view, other, commit)?);
                 }
-                line.later = known.1;
+                line.later = cached.1;
             }
             let end = other.next_offset.min(line.later + WINDOW);
             match windows.last_mut() {
@@ -319,19 +319,19 @@ fn first_after(view: &View<'_>, shard: &Shard, commit: CommitSeq) -> Result<u64,
 /// Returns the shards that read the same files, including this one, and whether they are uploads.
 fn same_source(view: &View<'_>, shard: ShardId) -> Result<(Vec<Shard>, bool), WorkError> {
     let connector = |shard: &Shard| view.get::<Connectors>(&(shard.tenant_id, shard.connector_id));
-    let mut found = Vec::new();
-    let Some(shard) = view.get::<Shards>(&shard)? else { return Ok((found, false)) };
-    let own = connector(&shard)?.filter(|own| own.kind == "files");
-    let Some(own) = own else { return Ok((found, false)) };
+    let mut related_shards = Vec::new();
+    let Some(shard) = view.get::<Shards>(&shard)? else { return Ok((related_shards, false)) };
+    let files_connector = connector(&shard)?.filter(|record| record.kind == "files");
+    let Some(files_connector) = files_connector else { return Ok((related_shards, false)) };
     for other in shards(view, shard.tenant_id, std::slice::from_ref(&shard.stream))? {
         // Dead letters outlive a deleted Bronze table.
         let last = RecordAddress { shard: other.id, offset: other.next_offset.saturating_sub(1) };
-        let is_same = connector(&other)?.is_some_and(|c| c.key_scope() == own.key_scope());
+        let is_same = connector(&other)?.is_some_and(|c| c.key_scope() == files_connector.key_scope());
         if is_same && view.find_commit(last)?.is_some() {
-            found.push(other);
+            related_shards.push(other);
         }
     }
-    Ok((found, own.reads_uploads()))
+    Ok((related_shards, files_connector.reads_uploads()))
 }
 
 /// Returns the offsets of the rejected lines that have been corrected.
@@ -342,11 +342,11 @@ pub async fn corrected(
     offsets: &BTreeSet<u64>,
 ) -> Result<BTreeSet<u64>, WorkError> {
     let (all, is_upload) = same_source(&services.catalog.view(), shard)?;
-    let Some(own) = all.iter().find(|own| own.id == shard) else { return Ok(BTreeSet::new()) };
+    let Some(source_shard) = all.iter().find(|listed| listed.id == shard) else { return Ok(BTreeSet::new()) };
     let first = services.catalog.view().first_retained(shard)?;
     let retained = offsets.range(first..).copied().collect();
-    let mut search = Search { is_upload, key: key_field(services, own)?, ..Search::default() };
-    search.index(services, own, &retained).await?;
+    let mut search = Search { is_upload, key: key_field(services, source_shard)?, ..Search::default() };
+    search.index(services, source_shard, &retained).await?;
     for other in &all {
         for window in search.windows(services, shard, other)? {
             if !search.is_over() {

@@ -166,16 +166,16 @@ pub async fn end_interrupted(services: &Services, node: NodeId) -> Result<(), Er
 
 fn interrupted(services: &Services, node: NodeId) -> Result<Vec<Run>, Error> {
     let view = services.catalog.view();
-    let mut found = Vec::new();
+    let mut records = Vec::new();
     for ((tenant, ..), id) in view.all::<OpenRuns>().map_err(Error::from)? {
         let run = view.get::<Runs>(&(tenant, id)).map_err(Error::from)?;
-        found.extend(run.filter(|r| {
+        records.extend(run.filter(|r| {
             r.replay_of.is_some()
                 && r.node.is_none_or(|of| of == node)
                 && r.status == RunStatus::Running
         }));
     }
-    Ok(found)
+    Ok(records)
 }
 
 /// An error that interrupted a replay.

@@ -234,9 +234,9 @@ async fn rebuild_and_compare(
         let compared = read.fetch_add(rows, Ordering::Relaxed) + rows;
         progress.send_replace(Progress { compared, ..base });
     };
-    let ours = Side { context: &live, state: &pinned.state };
-    let theirs = Side { context: &rebuilt, state: &state };
-    report.comparison = compare(ours, theirs, &on_read).await?;
+    let live_side = Side { context: &live, state: &pinned.state };
+    let rebuilt_side = Side { context: &rebuilt, state: &state };
+    report.comparison = compare(live_side, rebuilt_side, &on_read).await?;
     // Outcomes depend on all earlier records.
     if retained.is_none() {
         compare_outcomes(services, &pinned, &outcomes, &mut report.comparison)?;
@@ -276,9 +276,9 @@ fn commits(
     from: CommitSeq,
     watermark: CommitSeq,
 ) -> Result<(Vec<BronzeCommit>, Option<CommitSeq>), WorkError> {
-    let found = services.catalog.view().between::<BronzeCommits>(&from, &watermark, PAGE)?;
-    let next = found.last().filter(|_| found.len() == PAGE).map(|(seq, _)| CommitSeq(seq.0 + 1));
-    Ok((found.into_iter().map(|(_, c)| c).filter(|c| feeds(c, table)).collect(), next))
+    let commits = services.catalog.view().between::<BronzeCommits>(&from, &watermark, PAGE)?;
+    let next = commits.last().filter(|_| commits.len() == PAGE).map(|(seq, _)| CommitSeq(seq.0 + 1));
+    Ok((commits.into_iter().map(|(_, c)| c).filter(|c| feeds(c, table)).collect(), next))
 }
 
 /// Applies a commit's rows under the pack version that produced the live ones.

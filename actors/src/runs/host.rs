@@ -165,11 +165,11 @@ impl SourceHost for NodeHost {
         stream: &str,
         shard: &str,
     ) -> Result<Option<SourcePosition>, SourceError> {
-        let own = self.stored_shards(stream)?.into_iter().find(|own| own.key == shard);
-        let Some(own) = own else { return Ok(None) };
-        let mut shards = self.catalog.view().replaced_shards(own.id).map_err(read_error)?;
+        let stored_shard = self.stored_shards(stream)?.into_iter().find(|stored| stored.key == shard);
+        let Some(stored_shard) = stored_shard else { return Ok(None) };
+        let mut shards = self.catalog.view().replaced_shards(stored_shard.id).map_err(read_error)?;
         shards.sort_unstable_by_key(|shard| shard.id.0);
-        shards.push(own);
+        shards.push(stored_shard);
         Ok(shards.into_iter().rev().find_map(|shard| shard.position.or(shard.former_position)))
     }
 
@@ -196,13 +196,13 @@ impl SourceHost for NodeHost {
         let request = Rows { stream: &stream, ..request };
         let mut keys =
             LiveKeys::open(&self.catalog, &self.store, connector, request).map_err(read_error)?;
-        let mut known = Known::new();
-        while known.len() <= request.max_keys {
+        let mut live_keys = Known::new();
+        while live_keys.len() <= request.max_keys {
             let mut add = |key: &str, version: i64| {
-                known.insert(key.into(), version);
+                live_keys.insert(key.into(), version);
             };
             if !keys.read(&mut add).await.map_err(read_error)? {
-                return Ok(if keys.has_other_stream() { Known::new() } else { known });
+                return Ok(if keys.has_other_stream() { Known::new() } else { live_keys });
             }
         }
         Err(SourceError::fatal(format!(

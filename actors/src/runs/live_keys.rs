@@ -43,7 +43,7 @@ pub(crate) struct LiveKeys {
     scope: String,
     alike: Option<(String, String)>,
     /// The selected shards, or none to select all.
-    own: Vec<ShardId>,
+    shard_ids: Vec<ShardId>,
     writers: HashMap<ShardId, Writer>,
     /// Each file, and whether several streams feed its table.
     files: Vec<(SilverFile, bool)>,
@@ -64,7 +64,7 @@ impl LiveKeys {
     ) -> Result<Self> {
         let view = catalog.view();
         let mut files = Vec::new();
-        let mut own = Vec::new();
+        let mut shard_ids = Vec::new();
         for (_, table) in view.scan::<Tables>(&(connector.0, Layer::Silver))? {
             // A data subscription never replaces the row of another source.
             let streams = table.streams.iter().filter(|of| !SourceKind::is_data_subscription(of));
@@ -78,7 +78,7 @@ impl LiveKeys {
             }
         }
         if let Some(only) = request.only {
-            own.extend(view.replaced_shards(only)?.iter().map(|shard| shard.id).chain([only]));
+            shard_ids.extend(view.replaced_shards(only)?.iter().map(|shard| shard.id).chain([only]));
         }
         Ok(Self {
             catalog: catalog.clone(),
@@ -87,7 +87,7 @@ impl LiveKeys {
             stream: request.stream.to_owned(),
             scope: request.scope.to_owned(),
             alike: request.alike.map(|(name, default)| (name.to_owned(), default.to_owned())),
-            own,
+            shard_ids,
             writers: HashMap::new(),
             files,
             letters: Vec::new(),
@@ -101,7 +101,7 @@ impl LiveKeys {
     pub fn include_loads(&mut self) -> Result<()> {
         let feeds = self.catalog.view().feeds(self.connector.0, &self.stream)?;
         let is_load = feeds.iter().any(|of| of.is_loaded() && of.connector.id == self.connector.1);
-        self.own.extend(feeds.iter().filter(|of| is_load || of.is_loaded()).map(|of| of.shard.id));
+        self.shard_ids.extend(feeds.iter().filter(|of| is_load || of.is_loaded()).map(|of| of.shard.id));
         Ok(())
     }
 
@@ -111,7 +111,7 @@ impl LiveKeys {
         let mut files = std::mem::take(&mut self.letters);
         let none = RoaringTreemap::new();
         files.sort_unstable_by_key(|file| Reverse(file.id));
-        let mut found: HashMap<String, RecordAddress> = HashMap::new();
+        let mut last_rejected: HashMap<String, RecordAddress> = HashMap::new();
         for file in files {
             let mut batches =
                 Box::pin(live_rows(&self.store, &file, &none, Some(&LETTER_COLUMNS))).await?;
@@ -122,17 +122,17 @@ impl LiveKeys {
                 for (row, key) in batch["source_key"].as_string::<i32>().iter().enumerate() {
                     let shard = ShardId(shards.value(row) as u64);
                     let address = RecordAddress { shard, offset: offsets.value(row) as u64 };
-                    if let Some(key) = key.filter(|k| !k.is_empty() && self.own.contains(&shard)) {
-                        let last = found.entry(key.to_owned()).or_insert(address);
+                    if let Some(key) = key.filter(|k| !k.is_empty() && self.shard_ids.contains(&shard)) {
+                        let last = last_rejected.entry(key.to_owned()).or_insert(address);
                         *last = address.max(*last);
                     }
                 }
-                if found.len() >= MAX_REJECTED {
-                    return Ok(found);
+                if last_rejected.len() >= MAX_REJECTED {
+                    return Ok(last_rejected);
                 }
             }
         }
-        Ok(found)
+        Ok(last_rejected)
     }
 
     /// Adds the keys of the selected shards' rejected records to the scan, with version 0.
@@ -205,7 +205,7 @@ impl LiveKeys {
             let shards = column("address_shard")?.as_primitive::<Int64Type>();
             for (key, shard) in column("source_key")?.as_string::<i32>().iter().zip(shards.values())
             {
-                if let Some(key) = key.filter(|_| self.own.contains(&ShardId(*shard as u64))) {
+                if let Some(key) = key.filter(|_| self.shard_ids.contains(&ShardId(*shard as u64))) {
                     visit(key, 0);
                 }
             }
@@ -234,7 +234,7 @@ impl LiveKeys {
     }
 
     fn writer(&mut self, id: ShardId) -> Result<Writer> {
-        let is_own = self.own.is_empty() || self.own.contains(&id);
+        let is_own = self.shard_ids.is_empty() || self.shard_ids.contains(&id);
         if let Some(writer) = self.writers.get(&id) {
             return Ok(*writer);
         }

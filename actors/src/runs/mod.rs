@@ -70,8 +70,8 @@ async fn start_as(
     let stream = match stream {
         Some(stream) => stream.to_owned(),
         None => {
-            let found = source.discover().await.map_err(unreachable)?;
-            let mut streams = stream_names(services, record.tenant_id, &found)?;
+            let discovered = source.discover().await.map_err(unreachable)?;
+            let mut streams = stream_names(services, record.tenant_id, &discovered)?;
             match (streams.pop(), streams.is_empty()) {
                 (Some(only), true) => only,
                 (Some(_), false) => {
@@ -146,9 +146,9 @@ async fn start_as(
 pub fn stream_names(
     services: &Services,
     tenant: TenantId,
-    found: &[StreamInfo],
+    discovered: &[StreamInfo],
 ) -> Result<Vec<String>, Error> {
-    let mut names: Vec<String> = found.iter().map(|stream| stream.name.clone()).collect();
+    let mut names: Vec<String> = discovered.iter().map(|stream| stream.name.clone()).collect();
     if names.iter().all(|name| name.is_ascii()) {
         return Ok(names);
     }
@@ -165,16 +165,16 @@ pub fn stream_names(
 
 /// Returns the streams that pinned packs consume.
 pub fn mapped_streams(services: &Services, tenant: TenantId) -> Result<BTreeSet<String>, Error> {
-    let mut known = BTreeSet::new();
+    let mut mapped = BTreeSet::new();
     let pins = services.catalog.view().scan::<PackPins>(&tenant).map_err(Error::from)?;
     for (_, hash) in pins {
         let pack = services
             .packs
             .pack(&services.catalog, &hash)
             .map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
-        known.extend(pack.entities().iter().flat_map(|e| e.streams().iter().cloned()));
+        mapped.extend(pack.entities().iter().flat_map(|e| e.streams().iter().cloned()));
     }
-    Ok(known)
+    Ok(mapped)
 }
 
 /// Returns a warning if no pinned pack consumes the stream.
@@ -183,17 +183,17 @@ fn unmapped_stream_warning(
     tenant: TenantId,
     stream: &str,
 ) -> Result<Option<String>, Error> {
-    let known = mapped_streams(services, tenant)?;
+    let mapped = mapped_streams(services, tenant)?;
     let message = || {
-        let known: Vec<_> = known.iter().map(String::as_str).collect();
+        let mapped: Vec<_> = mapped.iter().map(String::as_str).collect();
         format!(
             "no pack maps the stream {stream:?}, so its records stay in Bronze; use a mapped \
              stream name ({}), set with `stream` on a files connector, or load a pack for this \
              stream",
-            known.join(", ")
+            mapped.join(", ")
         )
     };
-    Ok((!known.contains(stream)).then(message))
+    Ok((!mapped.contains(stream)).then(message))
 }
 
 /// Raises an alert about a stream, logging any failure.
@@ -259,13 +259,13 @@ fn failed_before(view: &View<'_>, run: &Run) -> Result<bool, Error> {
     let mut at = run.id;
     for _ in 0..RUNS_BEFORE {
         let before = RunId(uuid::Uuid::from_u128(at.0.as_u128().saturating_sub(1)));
-        let Some(((_, id), found)) =
+        let Some(((_, id), earlier_run)) =
             view.previous::<Runs>(&run.tenant_id, &(run.tenant_id, before)).map_err(Error::from)?
         else {
             break;
         };
-        if (found.connector_id, &found.entity) == (run.connector_id, &run.entity) {
-            return Ok(found.status == RunStatus::Failed);
+        if (earlier_run.connector_id, &earlier_run.entity) == (run.connector_id, &run.entity) {
+            return Ok(earlier_run.status == RunStatus::Failed);
         }
         at = id;
     }
@@ -280,8 +280,8 @@ pub fn bronze_table(
     stream: &str,
 ) -> Result<TableSpec, Error> {
     let marks = kinds.iter().any(|k| k.name() == kind && k.prefixes_streams());
-    let own = stream.strip_prefix(kind).and_then(|rest| rest.strip_prefix('_'));
-    let subject = paths::source(kind, own.filter(|_| marks).unwrap_or(stream))?;
+    let unprefixed = stream.strip_prefix(kind).and_then(|rest| rest.strip_prefix('_'));
+    let subject = paths::source(kind, unprefixed.filter(|_| marks).unwrap_or(stream))?;
     let name = subject.replace(['.', '-'], "_");
     let root = paths::bronze_root(tenant, &subject);
     let spec = TableSpec::new(Layer::Bronze, &name, root, encode_schema(&schemas::bronze())?);

@@ -86,10 +86,10 @@ impl Connector for OffloadedSource {
     }
 
     async fn discover(&self) -> Result<Vec<StreamInfo>, SourceError> {
-        let found = self.call(|source| async move { source.discover().await }).await?;
-        let names: Vec<String> = found.iter().map(|info| info.name.clone()).collect();
+        let discovered = self.call(|source| async move { source.discover().await }).await?;
+        let names: Vec<String> = discovered.iter().map(|info| info.name.clone()).collect();
         let streams = self.names.all_in_lake(&self.catalog.view(), &names).map_err(read_error)?;
-        Ok(found.into_iter().zip(streams).map(|(info, name)| StreamInfo { name, ..info }).collect())
+        Ok(discovered.into_iter().zip(streams).map(|(info, name)| StreamInfo { name, ..info }).collect())
     }
 
     async fn estimate(&self, stream: &str) -> Option<(u64, u64)> {

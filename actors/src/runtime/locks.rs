@@ -35,9 +35,9 @@ mod tests {
     #[test]
     fn unused_locks_are_removed() {
         let locks = Locks::default();
-        let held = locks.of(1);
+        let lock = locks.of(1);
         drop(locks.of(2));
-        assert!(Arc::ptr_eq(&held, &locks.of(1)));
+        assert!(Arc::ptr_eq(&lock, &locks.of(1)));
         assert_eq!(locks.0.lock().len(), 1);
     }
 }

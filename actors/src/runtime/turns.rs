@@ -31,9 +31,9 @@ impl Turns {
 
     /// Waits for a permit. Returns `None` if the tenant already holds or awaits one.
     pub async fn take(&self, tenant: TenantId) -> Option<Turn> {
-        let own = self.tenants.of(tenant).try_lock_owned().ok()?;
+        let tenant_lock = self.tenants.of(tenant).try_lock_owned().ok()?;
         let node = Arc::clone(&self.node).acquire_owned().await.ok()?;
-        Some(Turn { _node: node, _tenant: own })
+        Some(Turn { _node: node, _tenant: tenant_lock })
     }
 
     /// Returns the permits in use and the limit.

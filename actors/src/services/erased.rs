@@ -45,8 +45,8 @@ impl ErasureKey {
 
 /// Returns the names that have changed since a tenant's first erasure, oldest first.
 pub fn renamings(services: &Services, tenant: TenantId) -> Result<Vec<Renaming>, Error> {
-    let found = services.catalog.view().scan::<Renamings>(&tenant)?;
-    Ok(found.into_iter().map(|(_, renaming)| renaming).collect())
+    let renamings = services.catalog.view().scan::<Renamings>(&tenant)?;
+    Ok(renamings.into_iter().map(|(_, renaming)| renaming).collect())
 }
 
 /// Returns the tenant's erased people, or `None` if it has never erased anyone.
@@ -58,8 +58,8 @@ pub fn people(services: &Services, tenant: TenantId) -> Result<Option<Arc<Subjec
     let pins = services.catalog.view().scan::<PackPins>(&tenant)?;
     let version: (u64, Vec<String>) =
         (generation, pins.into_iter().map(|(_, hash)| hash).collect());
-    if let Some((_, known)) = services.packs.erased.get(&tenant).filter(|(of, _)| *of == version) {
-        return Ok(Some(known));
+    if let Some((_, cached)) = services.packs.erased.get(&tenant).filter(|(of, _)| *of == version) {
+        return Ok(Some(cached));
     }
     let renamings = renamings(services, tenant)?;
     let mut terms = Vec::new();

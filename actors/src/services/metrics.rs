@@ -64,13 +64,13 @@ pub const STORAGE: &str = "lakewright_tenant_storage_bytes";
 
 /// Labels a tenant by slug, which is easier to query, or by ID if it was deleted.
 fn tenant(services: &Services, id: TenantId) -> Label {
-    let found = services.catalog.view().get::<Tenants>(&id).ok().flatten();
-    Label::new("tenant", found.map_or_else(|| id.to_string(), |t| t.slug))
+    let tenant = services.catalog.view().get::<Tenants>(&id).ok().flatten();
+    Label::new("tenant", tenant.map_or_else(|| id.to_string(), |t| t.slug))
 }
 
 fn connector(services: &Services, tenant: TenantId, id: ConnectorId) -> Label {
-    let found = services.catalog.view().get::<Connectors>(&(tenant, id)).ok().flatten();
-    Label::new("connector", found.map_or_else(|| id.to_string(), |c| c.name))
+    let connector = services.catalog.view().get::<Connectors>(&(tenant, id)).ok().flatten();
+    Label::new("connector", connector.map_or_else(|| id.to_string(), |c| c.name))
 }
 
 fn of_table(services: &Services, table: &Table) -> Vec<Label> {

@@ -290,9 +290,9 @@ impl Services {
     ) -> Result<T, Error> {
         let mut changed = self.catalog.store().subscribe();
         loop {
-            let found = check(&self.catalog.view())?;
-            if let Some(found) = found {
-                return Ok(found);
+            let outcome = check(&self.catalog.view())?;
+            if let Some(satisfied) = outcome {
+                return Ok(satisfied);
             }
             tokio::select! {
                 Ok(()) = changed.changed() => {}

@@ -250,14 +250,14 @@ impl Outages {
 
     /// Adopts outages reported before a restart, so that their end is reported too.
     fn take_over(&self, tenants: impl IntoIterator<Item = TenantId>, now: Instant) {
-        let mut known = self.tenants.lock();
+        let mut outages = self.tenants.lock();
         for tenant in tenants {
-            known.entry(tenant).or_insert_with(|| Outage {
+            outages.entry(tenant).or_insert_with(|| Outage {
                 is_reported: true,
                 ..Outage::new(now, "the outage was reported before this node started")
             });
         }
-        self.any.store(!known.is_empty(), Ordering::Release);
+        self.any.store(!outages.is_empty(), Ordering::Release);
     }
 }
 
@@ -423,12 +423,12 @@ mod tests {
     #[test]
     fn cause_is_hidden_from_other_tenants() {
         let outages = Outages::default();
-        let own = TenantId::generate();
+        let failing_tenant = TenantId::generate();
         let other = TenantId::generate();
-        outages.record_failure(own, "writing its file");
-        outages.tenants.lock().get_mut(&own).unwrap().is_reported = true;
+        outages.record_failure(failing_tenant, "writing its file");
+        outages.tenants.lock().get_mut(&failing_tenant).unwrap().is_reported = true;
         let reported = |viewer| outages.problem(viewer).unwrap();
-        assert!(reported(None).contains("its file") && reported(Some(own)).contains("its file"));
+        assert!(reported(None).contains("its file") && reported(Some(failing_tenant)).contains("its file"));
         assert_eq!(reported(Some(other)), "the lake cannot be written");
     }
 

@@ -72,7 +72,7 @@ mod tests {
     use crate::testing::catalog::{START, World, tenant};
 
     /// Caches open run counts and returns the number of tenants read.
-    fn refresh(w: &World, known: &mut ByTenant<usize>) -> usize {
+    fn refresh(w: &World, cache: &mut ByTenant<usize>) -> usize {
         let mut reads = 0;
         let open = |view: &View<'_>, id: TenantId, tenant: &Tenant| {
             reads += 1;
@@ -83,7 +83,7 @@ mod tests {
                 .count();
             Ok((runs > 0 && tenant.status == Status::Active).then_some(runs))
         };
-        known.refresh(&w.catalog.view(), open).unwrap();
+        cache.refresh(&w.catalog.view(), open).unwrap();
         reads
     }
 
@@ -92,10 +92,10 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let w = World::open(dir.path(), START);
         let (_, _, run, _) = w.start().await;
-        let mut known = ByTenant::default();
-        assert_eq!(refresh(&w, &mut known), 2, "includes the system tenant");
-        assert_eq!(known.all().get(&tenant()), Some(&1));
-        assert_eq!(refresh(&w, &mut known), 0);
+        let mut cache = ByTenant::default();
+        assert_eq!(refresh(&w, &mut cache), 2, "includes the system tenant");
+        assert_eq!(cache.all().get(&tenant()), Some(&1));
+        assert_eq!(refresh(&w, &mut cache), 0);
         let finish = Command::FinishRun {
             tenant: tenant(),
             run,
@@ -105,7 +105,7 @@ mod tests {
             read_by: None,
         };
         w.done(finish).await;
-        assert_eq!(refresh(&w, &mut known), 1);
-        assert!(known.all().is_empty());
+        assert_eq!(refresh(&w, &mut cache), 1);
+        assert!(cache.all().is_empty());
     }
 }

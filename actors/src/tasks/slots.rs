@@ -101,7 +101,7 @@ impl Slots {
         let cores = self.services.options.splits_per_node;
         let count = |node: &NodeId| running.get(node).copied().unwrap_or(0);
         let other = others.into_iter().min_by_key(count).filter(|n| count(n) < cores + IN_TRANSIT);
-        let node = other.or(Some(self.services.node).filter(|own| count(own) < cores))?;
+        let node = other.or(Some(self.services.node).filter(|node| count(node) < cores))?;
         *running.entry(node).or_default() += 1;
         Some(node)
     }

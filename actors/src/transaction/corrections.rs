@@ -68,7 +68,7 @@ async fn reloaded(
             by_file.entry(file).or_default().push(original);
         }
     }
-    let mut found = None;
+    let mut original_address = None;
     for (column, is_location) in [("_source_key", false), ("_location", true)] {
         if by_file.values().flatten().all(|of| of.position.ends_with('#') != is_location) {
             continue;
@@ -77,13 +77,13 @@ async fn reloaded(
             let file = if is_location { Some(position) } else { file_of(position) };
             for original in file.and_then(|file| by_file.get(file)).into_iter().flatten() {
                 if original.is_repeated_by(address, position) {
-                    found = Some(original.address);
+                    original_address = Some(original.address);
                 }
             }
         };
         Box::pin(texts(services, records, column, visit)).await?;
     }
-    Ok(found)
+    Ok(original_address)
 }
 
 /// The earlier records that a load withdraws when it commits.
@@ -125,7 +125,7 @@ impl Displaced {
         let mut records = RecordSet::default();
         let mut position = String::new();
         records.insert(address.shard, &(address.offset..address.offset + 1).into());
-        let read = |_: RecordAddress, own: &str| own.clone_into(&mut position);
+        let read = |_: RecordAddress, text: &str| text.clone_into(&mut position);
         Box::pin(texts(services, &records, "_source_key", read)).await?;
         if position.is_empty() && !is_keyed {
             let read = |_: RecordAddress, location: &str| position = format!("{location}#");

@@ -65,7 +65,7 @@ pub(super) fn corrected_again(
     operation: &Operation,
 ) -> Result<Option<String>, Error> {
     let withdrawn = view.withdrawn_from(table)?;
-    let mut own = std::collections::HashMap::new();
+    let mut locations = std::collections::HashMap::new();
     for of in view.deliveries_to(table)? {
         let is_loaded = view.get::<Shards>(&of.shard)?.is_some_and(|shard| shard.is_loaded);
         let name = if is_loaded {
@@ -76,8 +76,8 @@ pub(super) fn corrected_again(
         let name = file_name(&name).to_owned();
         let records = of.records();
         if records.without(&operation.records).is_empty() {
-            own.insert(name, of.file.name);
-        } else if own.get(&name).is_some_and(|location| *location != of.file.name)
+            locations.insert(name, of.file.name);
+        } else if locations.get(&name).is_some_and(|location| *location != of.file.name)
             && !records.without(&withdrawn).is_empty()
         {
             return Ok(Some(name));
@@ -94,7 +94,7 @@ pub(super) fn earlier(view: &View<'_>, table: &Table, of: &Delivery) -> Result<R
     let Some((connector, first)) = connector.zip(of.offsets.ranges().next()) else {
         return Ok(records);
     };
-    let own = view.commit_of(RecordAddress { shard: of.shard, offset: first.start })?.seq;
+    let delivery_seq = view.commit_of(RecordAddress { shard: of.shard, offset: first.start })?.seq;
     records.insert(of.shard, &(0..first.start).into());
     for (shard, offsets) in view.scope_records(table, &connector)?.shards() {
         let end = offsets.ranges().last().map_or(0, |all| all.end);
@@ -102,7 +102,7 @@ pub(super) fn earlier(view: &View<'_>, table: &Table, of: &Delivery) -> Result<R
         let mut high = end;
         while low < high {
             let offset = u64::midpoint(low, high);
-            match view.commit_of(RecordAddress { shard: *shard, offset })?.seq < own {
+            match view.commit_of(RecordAddress { shard: *shard, offset })?.seq < delivery_seq {
                 true => low = offset + 1,
                 false => high = offset,
             }
@@ -166,12 +166,12 @@ impl Log {
 
     /// Like [`Self::describe`], but the only file of a load stands for the load and its columns.
     pub fn operation_of(&self, delivery: &Delivery) -> Operation {
-        let own = self.describe(delivery);
+        let operation = self.describe(delivery);
         let records = delivery.records();
         let load = self.operations.iter().find(|of| {
-            of.kind != OperationKind::Run && of.records == records && own.state == State::Committed
+            of.kind != OperationKind::Run && of.records == records && operation.state == State::Committed
         });
-        load.cloned().unwrap_or(own)
+        load.cloned().unwrap_or(operation)
     }
 
     pub fn is_in_effect(&self, operation: &Operation) -> bool {
@@ -193,8 +193,8 @@ impl Log {
                 records = records.with(&part.records);
             }
         }
-        let held = self.deliveries.iter().filter(|of| of.is_pending());
-        whole.records = held.fold(records, |rest, of| rest.without(&of.records()));
+        let held_deliveries = self.deliveries.iter().filter(|of| of.is_pending());
+        whole.records = held_deliveries.fold(records, |rest, of| rest.without(&of.records()));
         !had_records || !whole.records.is_empty() || !whole.replaced.is_empty()
     }
 }

@@ -115,9 +115,9 @@ pub fn held_by_stream(view: &View<'_>, tenant: TenantId) -> Result<HashMap<Strin
     let mut counts = HashMap::new();
     for (_, id) in view.scan::<SourceShards>(&tenant)? {
         let Some(shard) = view.get::<Shards>(&id)? else { continue };
-        let held = held_in(view, &shard)?.len() as u64;
-        if held > 0 {
-            *counts.entry(shard.stream).or_default() += held;
+        let held_count = held_in(view, &shard)?.len() as u64;
+        if held_count > 0 {
+            *counts.entry(shard.stream).or_default() += held_count;
         }
     }
     Ok(counts)
@@ -132,8 +132,8 @@ pub fn held_records(view: &View<'_>, run: &Run) -> Result<u64, Error> {
     }
     let mut count = 0;
     for shard in view.shards(run.tenant_id, run.connector_id, &run.entity)? {
-        let held = held_in(view, &shard)?.into_iter().filter(|delivery| delivery.run == run.id);
-        count += held.map(|delivery| delivery.records().count()).sum::<u64>();
+        let held_deliveries = held_in(view, &shard)?.into_iter().filter(|delivery| delivery.run == run.id);
+        count += held_deliveries.map(|delivery| delivery.records().count()).sum::<u64>();
     }
     Ok(count)
 }

@@ -75,7 +75,7 @@ pub fn history(
     limit: usize,
     has_files: bool,
 ) -> Result<Vec<Operation>, Error> {
-    let mut found: Vec<Operation> =
+    let mut operations: Vec<Operation> =
         services.catalog.view().operations(table.id).take(limit).collect::<Result<_, _>>()?;
     let shards = shards(&services.catalog.view(), table.tenant_id, &table.streams)?;
     for shard in shards {
@@ -92,32 +92,32 @@ pub fn history(
                 OffsetSet::from(first..end).without(&view.withdrawn(shard.id)?).is_empty();
             end = first;
             let logged =
-                found.iter().position(|of| of.id == run.id).map(|at| found.swap_remove(at));
+                operations.iter().position(|of| of.id == run.id).map(|at| operations.swap_remove(at));
             if logged.is_some()
                 || !is_withdrawn && view.operation_run(table.tenant_id, run.id)?.is_none()
             {
-                found.push(of_run(&view, &run, logged)?);
+                operations.push(of_run(&view, &run, logged)?);
             }
         }
     }
     let view = services.catalog.view();
-    let mut held = Vec::new();
+    let mut held_operations = Vec::new();
     let log = Log::read(&view, table)?;
     for (age, delivery) in log.deliveries.iter().rev().enumerate() {
-        let logged = found.iter().position(|of| of.id == delivery.id()).map(|at| found.remove(at));
+        let logged = operations.iter().position(|of| of.id == delivery.id()).map(|at| operations.remove(at));
         if delivery.question.is_some() {
-            held.push(log.describe(delivery));
+            held_operations.push(log.describe(delivery));
         } else if age < limit || logged.is_some() {
-            let own = log.describe(delivery);
+            let operation = log.describe(delivery);
             let run = view.surviving_run(table.tenant_id, delivery.run)?;
             let is_listed = has_files || run.is_some_and(|run| run.mode != RunMode::Batch);
-            if logged.is_some() || is_listed && log.is_in_effect(&own) {
-                found.push(own);
+            if logged.is_some() || is_listed && log.is_in_effect(&operation) {
+                operations.push(operation);
             }
         }
     }
-    found.sort_by_key(|operation| std::cmp::Reverse(operation.started_at));
-    Ok(held.into_iter().chain(found.into_iter().take(limit)).collect())
+    operations.sort_by_key(|operation| std::cmp::Reverse(operation.started_at));
+    Ok(held_operations.into_iter().chain(operations.into_iter().take(limit)).collect())
 }
 
 /// Finds an operation by its ID or by that of one of its runs.

@@ -55,10 +55,10 @@ pub async fn changed_values(
     packs: [&Arc<Pack>; 2],
     skipped: &RecordSet,
 ) -> Result<Vec<Loss>, Error> {
-    let mut found = Box::pin(losses_except(services, table, packs, skipped, true)).await?;
+    let mut losses = Box::pin(losses_except(services, table, packs, skipped, true)).await?;
     let fields = entity_of(packs[1], table)?.fields();
-    found.retain(|loss| fields.iter().any(|field| field.name == loss.column));
-    Ok(found)
+    losses.retain(|loss| fields.iter().any(|field| field.name == loss.column));
+    Ok(losses)
 }
 
 /// Returns the records in effect that have these source keys. Returns `None` if a key has none, or
@@ -75,7 +75,7 @@ pub async fn records_of_keys(
     let mut missing = keys.clone();
     let mut commits = Commits::of(services, table)?;
     while let Some(commit) = commits.next().await? {
-        let mut own = OffsetSet::default();
+        let mut lost_offsets = OffsetSet::default();
         let collect = |outputs: Vec<PipelineOutput>| {
             let all = outputs.iter().flat_map(|output| &output.entities);
             for rows in all.filter(|e| e.entity == table.subject).map(|e| &e.rows) {
@@ -84,14 +84,14 @@ pub async fn records_of_keys(
                 {
                     if let Some(key) = key.filter(|key| keys.contains(*key)) {
                         missing.remove(key);
-                        own.add(&(*offset as u64..*offset as u64 + 1).into());
+                        lost_offsets.add(&(*offset as u64..*offset as u64 + 1).into());
                     }
                 }
             }
         };
         let wanted = withdrawn.exclude(commit.shard, &offsets_of(&commit));
         revalidate_all(services, &commit, &wanted, std::slice::from_ref(packs[0]), collect).await?;
-        records.insert(commit.shard, &own);
+        records.insert(commit.shard, &lost_offsets);
     }
     let others = services.catalog.view().all_records(table)?.without(&records);
     let changed = changed_values(services, table, packs, &others).await?;
@@ -121,19 +121,19 @@ async fn losses_among(
     let new = entity_of(packs[1], table)?;
     let renames: BTreeMap<String, String> = renamed_columns(old, new).into_iter().collect();
     let reading = |field: &FieldDef| (field.kind, field.on_error, format!("{:?}", field.source));
-    let mut found = Vec::new();
+    let mut losses = Vec::new();
     for field in old.fields().iter().filter(|field| !field.payload) {
         let name = renames.get(&field.name).unwrap_or(&field.name);
         let after = new.fields().iter().find(|other| other.name == *name);
         let is_changed = after.is_none_or(|after| reading(after) != reading(field));
         if is_strict || after.is_some() && is_changed {
-            found.push((name, Loss { column: field.name.clone(), ..Loss::default() }));
+            losses.push((name, Loss { column: field.name.clone(), ..Loss::default() }));
         }
     }
-    if found.is_empty() {
+    if losses.is_empty() {
         return Ok(Vec::new());
     }
-    let columns: Vec<String> = found.iter().map(|(name, _)| String::clone(name)).collect();
+    let columns: Vec<String> = losses.iter().map(|(name, _)| String::clone(name)).collect();
     let packs = packs.map(Arc::clone);
     let mut commits = Commits::of(services, table)?;
     while let Some(commit) = commits.next().await? {
@@ -149,7 +149,7 @@ async fn losses_among(
                 let at = first(kept) + row - first(offsets(before));
                 (kept.get(at) == Some(offset)).then_some(at)
             };
-            for (name, loss) in &mut found {
+            for (name, loss) in &mut losses {
                 let Some(old) = before.column_by_name(&loss.column) else { continue };
                 let new = rows(1).and_then(|rows| rows.column_by_name(name));
                 for (row, offset) in
@@ -170,7 +170,7 @@ async fn losses_among(
         };
         revalidate_all(services, &commit, &wanted, &packs, compare).await?;
     }
-    Ok(found.into_iter().map(|(_, loss)| loss).filter(|loss| loss.count > 0).collect())
+    Ok(losses.into_iter().map(|(_, loss)| loss).filter(|loss| loss.count > 0).collect())
 }
 
 /// Returns the `wanted` records to which a pack gives no value in one of the columns. Only these

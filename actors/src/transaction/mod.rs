@@ -205,11 +205,11 @@ impl Transaction {
         let scope = RunScope::Full;
         let run = services.catalog.view().next_run_id(self.tenant)?;
         let stored = services.catalog.view().get::<Connectors>(&(self.tenant, connector.id))?;
-        let own = Connector {
+        let run_connector = Connector {
             config_json: config.to_string(),
             ..stored.unwrap_or_else(|| connector.clone())
         };
-        let shards = build_source(services, &own)?.shards(stream, scope).await;
+        let shards = build_source(services, &run_connector)?.shards(stream, scope).await;
         let shards = shards.map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
         let (table, open) = self.state()?;
         // A rebuild may be unable to finish until a lost file is back.
@@ -217,7 +217,7 @@ impl Transaction {
         if open.operation.kind == OperationKind::Load && is_whole {
             services.wait_for(|view| rebuilt(view, self.tenant, &self.table)).await?;
         }
-        self.step(Step::Run(run, own.config_json)).await?;
+        self.step(Step::Run(run, run_connector.config_json)).await?;
         // Otherwise, a restore would adopt the run's records as if they had been committed.
         services.catalog.persist().await?;
         // The position of an earlier load would skip files, or parts of them.

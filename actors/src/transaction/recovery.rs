@@ -124,9 +124,9 @@ pub async fn watch(services: Arc<Services>) {
     loop {
         let corrections = std::mem::take(&mut *services.rebuilds.corrections.lock());
         for request in corrections {
-            let own = Arc::clone(&services);
+            let task_services = Arc::clone(&services);
             services.work.spawn(async move {
-                let outcome = super::undo::correct(&own, &request).await;
+                let outcome = super::undo::correct(&task_services, &request).await;
                 // The shard may have stopped.
                 let _ = request.outcome.send(outcome);
             });
@@ -140,9 +140,9 @@ pub async fn watch(services: Arc<Services>) {
             if is_mine
                 && is_abandoned(&services.catalog.view(), services.node, &open).unwrap_or(false)
             {
-                let own = Arc::clone(&services);
+                let task_services = Arc::clone(&services);
                 services.work.spawn(async move {
-                    if let Err(e) = Box::pin(conclude(&own, (key.0, &key.1, open.id))).await {
+                    if let Err(e) = Box::pin(conclude(&task_services, (key.0, &key.1, open.id))).await {
                         tracing::warn!(table = key.1, error = %e, "failed to end a transaction");
                     }
                     drop(turn);

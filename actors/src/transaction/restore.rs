@@ -129,11 +129,11 @@ pub async fn reinstate(
     later.retain(|(_, number), _| is_later(*number));
     for ((tenant, number), entry) in later {
         // If the catalog knows as much as the entry, the node recovers as it does after a crash.
-        let known =
+        let open_operation =
             open.iter().find(|(_, open)| open.number == number).map(|(_, of)| &of.operation);
         let logged = (entry.operation.state, &entry.operation.runs);
         if is_current
-            && known.is_some_and(|of| {
+            && open_operation.is_some_and(|of| {
                 of.state != OperationState::Open || (of.state, &of.runs) == logged
             })
         {
@@ -193,12 +193,12 @@ async fn reinstate_deliveries(services: &Services, all: Vec<Delivery>) -> Result
         for delivery in of_shard {
             let offsets = delivery.offsets.without(&(shard.next_offset..u64::MAX).into());
             let mut recovered = Delivery { offsets, ..delivery.clone() };
-            let known = services.catalog.view().get::<Deliveries>(&(shard.id, delivery.number))?;
-            if let Some(known) = &known {
+            let stored_delivery = services.catalog.view().get::<Deliveries>(&(shard.id, delivery.number))?;
+            if let Some(stored_delivery) = &stored_delivery {
                 // Its last part may be only in Bronze.
-                recovered.extend(known);
+                recovered.extend(stored_delivery);
             }
-            if !recovered.offsets.is_empty() && known.as_ref() != Some(&recovered) {
+            if !recovered.offsets.is_empty() && stored_delivery.as_ref() != Some(&recovered) {
                 changed.push(recovered);
             }
         }
@@ -286,9 +286,9 @@ async fn reinstate_table(
     }
     // Deliveries may have been held since the last operation.
     let deliveries = services.catalog.view().deliveries_to(table)?;
-    let is_held = |own: &&Delivery| own.is_pending() && log.iter().all(|of| of.id != own.id());
-    let held = deliveries.iter().filter(is_held);
-    let withdrawn = held.fold(withdrawn.with(&failed), |all, held| all.with(&held.records()));
+    let is_held = |delivery: &&Delivery| delivery.is_pending() && log.iter().all(|of| of.id != delivery.id());
+    let held_deliveries = deliveries.iter().filter(is_held);
+    let withdrawn = held_deliveries.fold(withdrawn.with(&failed), |all, delivery| all.with(&delivery.records()));
     let pack = pack.filter(|hash| Some(hash) != table.pack.as_ref());
     let is_revised = withdrawn != before || pack.is_some() || log.iter().any(|of| of.reversed > 0);
     for operation in log {

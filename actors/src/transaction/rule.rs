@@ -30,15 +30,15 @@ pub async fn settle(
         let tx =
             Transaction::begin(services, principal, tenant, table, kind, String::new()).await?;
         let record = tx.state()?.0;
-        let Some((held, replaced)) = Box::pin(next_held(services, &record)).await? else {
+        let Some((held_file, replaced)) = Box::pin(next_held(services, &record)).await? else {
             return tx.finish().await;
         };
-        if last.replace(held.id()) == Some(held.id()) {
-            return Err(conflict(format!("{} is still being read; try again", held.file.name)));
+        if last.replace(held_file.id()) == Some(held_file.id()) {
+            return Err(conflict(format!("{} is still being read; try again", held_file.file.name)));
         }
         let planned = match replaced {
-            Some(records) => Box::pin(Undo::release(tx, held, records)).await?,
-            None => Box::pin(Undo::skip(tx, held)).await?,
+            Some(records) => Box::pin(Undo::release(tx, held_file, records)).await?,
+            None => Box::pin(Undo::skip(tx, held_file)).await?,
         };
         planned.apply().await?;
     }
@@ -53,8 +53,8 @@ fn run_of(file: &Delivered) -> Option<RunId> {
 }
 
 fn delivery(services: &Services, table: &Table, file: &Delivered) -> Result<Delivery, Error> {
-    let found = file.ids.map(|(id, _)| deliveries::find(&services.catalog.view(), table, id));
-    found.transpose()?.flatten().ok_or_else(|| conflict(format!("{} is unknown", file.name)))
+    let stored = file.ids.map(|(id, _)| deliveries::find(&services.catalog.view(), table, id));
+    stored.transpose()?.flatten().ok_or_else(|| conflict(format!("{} is unknown", file.name)))
 }
 
 /// Returns the first held delivery that the rule decides, with the records that it replaces. It has
@@ -72,7 +72,7 @@ async fn next_held(
             || file.question.as_ref().is_some_and(Question::is_settled)
     };
     let Some(file) = ledger.all().iter().find(is_due) else { return Ok(None) };
-    let held = delivery(services, table, file)?;
+    let held_file = delivery(services, table, file)?;
     let replaced = match (rule, &file.question) {
         _ if file.is_replaced => None,
         (_, Some(asked)) if asked.is_settled() => Some(asked.corrects.clone()),
@@ -83,7 +83,7 @@ async fn next_held(
             Box::pin(slice_of(services, table, &ledger, slice, file)).await?
         }
     };
-    Ok(Some((held, replaced)))
+    Ok(Some((held_file, replaced)))
 }
 
 /// Refuses to redo a skipped file if that would add its records to those that they may repeat.
@@ -151,7 +151,7 @@ async fn slice_of(
     let is_file = |old: &&Delivered| old.ids == file.ids;
     let parts = held_exports(slice, &arrived).into_iter().find(|parts| parts.iter().any(is_file));
     let parts = parts.unwrap_or_else(|| vec![file]);
-    let own = union(parts.iter().copied());
+    let export_records = union(parts.iter().copied());
     let first = delivery(services, table, parts[0])?;
     let before = deliveries::earlier(&services.catalog.view(), table, &first)?;
     let earlier = ledger.all().iter().take_while(|old| !is_file(old));
@@ -159,28 +159,28 @@ async fn slice_of(
     let questions = || parts.iter().filter_map(|part| part.question.as_ref());
     let replaced = match slice {
         Slice::Table => {
-            let is_later = |old: &&Delivered| own.without(&old.records) == own;
+            let is_later = |old: &&Delivered| export_records.without(&old.records) == export_records;
             let mut later = ledger.later(&file.path).into_iter().filter(is_later);
             let mut next = ledger.all().iter().skip_while(|old| !is_file(old)).filter(is_later);
             let is_outdated = later.any(|old| !old.is_withdrawn && old.arrived < file.arrived)
                 || next.any(|old| old.awaits_rule() && ledger.later(&old.path).is_empty());
-            return Ok((!is_outdated).then(|| before.without(&own)));
+            return Ok((!is_outdated).then(|| before.without(&export_records)));
         }
         Slice::Column(_) => {
             // The parts that are already applied have the same values.
             let applied = union(parts.iter().copied().filter(|part| !part.is_withdrawn));
-            let all = slices::replaced_by_held(services, table, slice, file, own).await?;
+            let all = slices::replaced_by_held(services, table, slice, file, export_records).await?;
             return Ok(Some(all.without(&applied)));
         }
         // Only Bronze has the records of the files that have left the ledger.
         Slice::Folder
             if questions().all(|asked| asked.corrects.is_empty() && asked.likely == "folder") =>
         {
-            let all = slices::replaced_by_held(services, table, slice, file, own.clone()).await?;
+            let all = slices::replaced_by_held(services, table, slice, file, export_records.clone()).await?;
             all.without(&all.without(&before))
         }
         Slice::Folder => questions().fold(versions, |all, asked| all.with(&asked.corrects)),
         Slice::File | Slice::Manifest => versions,
     };
-    Ok(Some(replaced.without(&own)))
+    Ok(Some(replaced.without(&export_records)))
 }

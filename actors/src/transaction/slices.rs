@@ -74,7 +74,7 @@ impl Collected {
 /// Returns the name of the column with an ID.
 fn column_name(table: &Table, id: i32) -> Result<Option<String>, Error> {
     let schema = decode_schema(&table.name, &table.schema_ipc)?;
-    Ok(schema.fields().iter().find(|own| id_of(own) == Some(id)).map(|own| own.name().clone()))
+    Ok(schema.fields().iter().find(|field| id_of(field) == Some(id)).map(|field| field.name().clone()))
 }
 
 /// Returns the slice that consists of a column's values.
@@ -142,8 +142,8 @@ impl Comparison<'_> {
         shard: ShardId,
         output: &'o PipelineOutput,
     ) -> impl Iterator<Item = (RecordAddress, &'o EntityBatch, usize)> + 'o {
-        let own = output.entities.iter().filter(|own| own.entity == self.table.subject);
-        own.flat_map(move |batch| {
+        let table_batches = output.entities.iter().filter(|batch| batch.entity == self.table.subject);
+        table_batches.flat_map(move |batch| {
             let offsets = batch.rows["_address_offset"].as_primitive::<Int64Type>().values();
             let row = move |(row, offset): (usize, &i64)| {
                 (RecordAddress { shard, offset: *offset as u64 }, batch, row)
@@ -159,7 +159,7 @@ impl Comparison<'_> {
 
     /// Returns the index of the export that has a record.
     fn export_of(&self, record: RecordAddress) -> Option<usize> {
-        self.exports.iter().position(|own| own.records.contains(record))
+        self.exports.iter().position(|export| export.records.contains(record))
     }
 
     /// Returns the records in effect of the files whose names are later than that of an export.
@@ -193,7 +193,7 @@ impl Comparison<'_> {
             unlisted = unlisted.without(&old.records());
         }
         // Only Bronze has the names of the files that have left the ledger.
-        let mut found = Collected::default();
+        let mut collected = Collected::default();
         let mut last = (String::new(), false);
         let compare = |record: RecordAddress, location: &str| {
             let file = location.rsplit_once('@').map_or(location, |(file, _)| file);
@@ -201,12 +201,12 @@ impl Comparison<'_> {
                 last = (file.to_owned(), is_covered(file));
             }
             if last.1 && self.shards.contains(&record.shard) {
-                found.add(record);
+                collected.add(record);
             }
         };
         Box::pin(texts(self.services, &unlisted, "_location", compare)).await?;
-        let records = records.with(&found.finish());
-        Ok(self.exports.iter().fold(records, |rest, own| rest.without(&own.records)))
+        let records = records.with(&collected.finish());
+        Ok(self.exports.iter().fold(records, |rest, export| rest.without(&export.records)))
     }
 }
 
@@ -220,7 +220,7 @@ async fn replaced_by(
     earlier: &RecordSet,
     is_confirmed: bool,
 ) -> Result<Replaced, Error> {
-    let first = exports.iter().find_map(|own| own.records.shards().keys().next());
+    let first = exports.iter().find_map(|export| export.records.shards().keys().next());
     let (stream, scope, in_effect, shards) = {
         let view = services.catalog.view();
         let shard = first.map(|id| view.get::<Shards>(id)).transpose()?.flatten();
@@ -234,9 +234,9 @@ async fn replaced_by(
             let records = exports.last().map_or_else(|| all.clone(), |of| all.without(&of.records));
             return Ok(Replaced { records, doubt: None });
         }
-        let own = view.records_of(table, connector.id)?;
+        let connector_records = view.records_of(table, connector.id)?;
         // The names in an upload have no folders.
-        let shards = own.shards().keys().copied().filter(|_| !connector.reads_uploads());
+        let shards = connector_records.shards().keys().copied().filter(|_| !connector.reads_uploads());
         let in_effect =
             view.scope_records(table, &connector)?.without(&view.withdrawn_from(table)?);
         (shard.stream.clone(), view.key_scope(&shard)?, in_effect, Vec::from_iter(shards))
@@ -290,20 +290,20 @@ pub(super) async fn boundary(
         shard.map(|of| view.get::<Connectors>(&(of.tenant_id, of.connector_id))).transpose()?
     };
     let path = connector.flatten().map(|connector| path_in(&url_of(&connector), &name));
-    let own = [Staged { path: path.unwrap_or_default(), name, export, records: of.records() }];
+    let staged = [Staged { path: path.unwrap_or_default(), name, export, records: of.records() }];
     let slice = table.export_slice();
     let none = RecordSet::default();
-    match Box::pin(replaced_by(services, table, slice, &own, &none, is_confirmed)).await? {
+    match Box::pin(replaced_by(services, table, slice, &staged, &none, is_confirmed)).await? {
         Replaced { doubt: Some(why), .. } => Err(conflict(why)),
         Replaced { records, .. } => Ok(Some(records)),
     }
 }
 
 /// Returns whether an export makes it needless to decide about a held delivery.
-pub(super) fn settles(table: &Table, new: &Delivery, held: &Delivery) -> bool {
-    let both = new.file.export.as_ref().zip(held.file.export.as_ref());
+pub(super) fn settles(table: &Table, new: &Delivery, held_file: &Delivery) -> bool {
+    let both = new.file.export.as_ref().zip(held_file.file.export.as_ref());
     let is_whole = table.export_slice() == Slice::Table;
-    both.is_some_and(|(new, held)| is_whole || share_series(&new.series, &held.series))
+    both.is_some_and(|(new, held_export)| is_whole || share_series(&new.series, &held_export.series))
 }
 
 /// Returns whether an operation is a load of exports.
@@ -353,9 +353,9 @@ impl Transaction {
             let Some(export) = file.unwrap_or(&of.file).export.as_deref() else { continue };
             let name = file.map_or(of.file.name.as_str(), |file| without_tag(&file.name));
             let path = file.map(|file| file.source.as_str()).filter(|path| !path.is_empty());
-            let is_part = |own: &&mut Staged| own.export == *export;
+            let is_part = |staged: &&mut Staged| staged.export == *export;
             match all.iter_mut().find(is_part) {
-                Some(own) => own.records.insert(of.shard, &of.offsets),
+                Some(staged) => staged.records.insert(of.shard, &of.offsets),
                 None => all.push(Staged {
                     name: name.to_owned(),
                     path: path.unwrap_or(name).to_owned(),
@@ -376,7 +376,7 @@ impl Transaction {
             let (table, open) = self.state()?;
             let exports = self.staged(&table, &open.operation, load.files)?;
             let services = &self.services;
-            let own = open.operation.records.clone();
+            let loaded_records = open.operation.records.clone();
             let replaced =
                 replaced_by(services, &table, load.slice, &exports, &load.earlier, false);
             let Replaced { records: boundary, doubt } = Box::pin(replaced).await?;
@@ -384,11 +384,11 @@ impl Transaction {
                 return Err(conflict(format!("nothing was loaded, because {why}")));
             }
             let mut files = load.entries;
-            let records = own.without(&boundary);
+            let records = loaded_records.without(&boundary);
             // The entry that stands for a long list, or for a URL, must also mark the load.
             files.resize(files.len().max(1), LoadedFile::default());
             files[0].export.get_or_insert_default();
-            let superseded = own.count() - records.count();
+            let superseded = loaded_records.count() - records.count();
             let operation = Operation { files, records, boundary, ..open.operation };
             let mut revision =
                 revision::of(services, &table, operation, OperationState::Committed)?;

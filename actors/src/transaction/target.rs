@@ -52,7 +52,7 @@ fn named(view: &View<'_>, table: &Table, target: &Target) -> Result<Vec<Delivery
                 let is_upload = uploads.contains(&of.shard);
                 [full, if is_upload { without_tag(full) } else { without_number(full) }]
                     .iter()
-                    .any(|own| *own == name.as_str() || *own == listed)
+                    .any(|listed_name| *listed_name == name.as_str() || *listed_name == listed)
             };
             all.retain(|of| is_exact(of) || ends.iter().any(|end| of.file.name.ends_with(end)));
             if all.iter().any(is_exact) {
@@ -123,7 +123,7 @@ pub(super) fn choose(
     let log = deliveries::Log::read(&view, table)?;
     let (candidates, what) = match target {
         Target::Id(id) => {
-            let found = match deliveries::find(&view, table, *id)? {
+            let operation = match deliveries::find(&view, table, *id)? {
                 Some(delivery) if deliveries::is_unfinished(&delivery) => None,
                 Some(delivery) => Some(log.describe(&delivery)),
                 None => match only_export(&view, table, *id)? {
@@ -131,7 +131,7 @@ pub(super) fn choose(
                     None => find(&view, table, *id)?,
                 },
             };
-            (Vec::from_iter(found), format!("no operation {id}"))
+            (Vec::from_iter(operation), format!("no operation {id}"))
         }
         Target::File(name) => {
             let all = named(&view, table, target)?;
@@ -145,13 +145,13 @@ pub(super) fn choose(
         }
         Target::Default => (recent, "nothing".to_owned()),
     };
-    for mut found in candidates.into_iter().filter(|of| of.state == wanted) {
-        if redo || log.narrow(&mut found) || matches!(target, Target::Id(_)) {
+    for mut operation in candidates.into_iter().filter(|of| of.state == wanted) {
+        if redo || log.narrow(&mut operation) || matches!(target, Target::Id(_)) {
             // Its columns went with a file that was undone, so a redo must not bring them back.
-            if !redo && found.kind == Kind::Run && found.pack_before == table.pack {
-                found.pack_after.clone_from(&table.pack);
+            if !redo && operation.kind == Kind::Run && operation.pack_before == table.pack {
+                operation.pack_after.clone_from(&table.pack);
             }
-            return Ok(found);
+            return Ok(operation);
         }
     }
     let name = &table.name;
@@ -183,11 +183,11 @@ pub(super) fn check_order(
 ) -> Result<(), Error> {
     let id = operation.id;
     let summary = &operation.summary;
-    let own = &operation.records;
+    let operation_records = &operation.records;
     let withdrawn = view.withdrawn_from(table)?;
     for later in view.operations(table.id) {
         let later = later?;
-        let covers = operation.kind == Kind::Replace || own.without(&later.boundary) != *own;
+        let covers = operation.kind == Kind::Replace || operation_records.without(&later.boundary) != *operation_records;
         if later.is_boundary() && later.number > operation.number && covers {
             return Err(conflict(format!(
                 "{} has replaced the rows of {summary}; undo that first",
@@ -205,7 +205,7 @@ pub(super) fn check_order(
             )));
         }
         let is_sliced = later.state == State::Committed && has_exports(&later);
-        if is_sliced && later.id != id && own.without(&later.boundary) != *own {
+        if is_sliced && later.id != id && operation_records.without(&later.boundary) != *operation_records {
             return Err(conflict(format!(
                 "load {} has replaced the rows of {summary}; undo that first",
                 later.summary
@@ -228,7 +228,7 @@ pub(super) fn check_order(
             && !later.boundary.is_empty();
         if is_replacing
             && later.id != id
-            && own.without(&later.boundary.with(&later.records)) != *own
+            && operation_records.without(&later.boundary.with(&later.records)) != *operation_records
         {
             return Err(conflict(format!(
                 "delivery {} has replaced the earlier rows; undo that first",
@@ -263,10 +263,10 @@ pub(super) fn check_order(
         }
     }
     if operation.state == State::Committed && delivery.is_some() {
-        if own.without(&withdrawn).is_empty() {
+        if operation_records.without(&withdrawn).is_empty() {
             return Err(conflict(format!("the records of {summary} are already withdrawn")));
         }
-    } else if operation.state == State::Committed && own.without(&withdrawn) != *own {
+    } else if operation.state == State::Committed && operation_records.without(&withdrawn) != *operation_records {
         return Err(conflict(format!(
             "the records of {summary} were already withdrawn through another table"
         )));
@@ -301,7 +301,7 @@ pub(super) fn check_order(
         run.ledger.is_empty() || run.ledger.values().any(|of| of.outcomes.deleted > 0);
     let has_deleted = delivery.as_ref().map_or(has_deleted, |of| of.deletes);
     for shard in view.shards(table.tenant_id, run.connector_id, &run.entity)? {
-        let Some(range) = own.shards().get(&shard.id).and_then(|offsets| offsets.ranges().last())
+        let Some(range) = operation_records.shards().get(&shard.id).and_then(|offsets| offsets.ranges().last())
         else {
             continue;
         };

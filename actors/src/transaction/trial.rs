@@ -104,11 +104,11 @@ impl Trial {
                 )
             })?;
         let mut context = new_context(services, tenant, entity);
-        let found = services.catalog.view().table_by_name(tenant, Layer::Silver, table)?;
-        let Some(found) = found else {
+        let stored_table = services.catalog.view().table_by_name(tenant, Layer::Silver, table)?;
+        let Some(stored_table) = stored_table else {
             return Self::new(services, context, BucketState::default());
         };
-        let (table, live) = read(services, found.id)?;
+        let (table, live) = read(services, stored_table.id)?;
         context.late = Some(late_lookup(services, &table));
         context.lost_files = services.catalog.view().lost_files(&table)?;
         let (specs, plans) = plan_for(services, tenant, pack)?;
@@ -138,8 +138,8 @@ impl Trial {
                 return Ok(trial.resumed(scope.kept_upto));
             }
         }
-        if let Some(own) = replaced {
-            selection.withdrawn = selection.withdrawn.with(own);
+        if let Some(replaced_records) = replaced {
+            selection.withdrawn = selection.withdrawn.with(replaced_records);
             trial.replaces = true;
         }
         Box::pin(trial.build(&table, pack, &selection)).await?;
@@ -218,11 +218,11 @@ impl Trial {
             }
             rebuild.apply(validated.commit.seq, validated.batches).await?;
         }
-        let (made, _) = rebuild.finish().await?;
-        let Some(patch) = scope.patch(&context, live, &made).await? else { return Ok(None) };
-        let (found, _) =
-            differences(Some(table), &context, (live, &made), Some(&patch), &context).await?;
-        Ok(Some(found.effect(patch.live_rows)))
+        let (rebuilt, _) = rebuild.finish().await?;
+        let Some(patch) = scope.patch(&context, live, &rebuilt).await? else { return Ok(None) };
+        let (changes, _) =
+            differences(Some(table), &context, (live, &rebuilt), Some(&patch), &context).await?;
+        Ok(Some(changes.effect(patch.live_rows)))
     }
 
     async fn build(
@@ -281,11 +281,11 @@ impl Trial {
     }
 
     async fn compare(self) -> Result<Effect, Error> {
-        let (made, _) = Box::pin(self.rebuild.finish()).await?;
+        let (rebuilt, _) = Box::pin(self.rebuild.finish()).await?;
         let table = self.table.as_ref();
         let context = &self.context;
-        let (found, _) = differences(table, context, (&self.live, &made), None, context).await?;
-        Ok(found.effect(made.live_rows))
+        let (changes, _) = differences(table, context, (&self.live, &rebuilt), None, context).await?;
+        Ok(changes.effect(rebuilt.live_rows))
     }
 }
 

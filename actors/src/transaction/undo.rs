@@ -92,8 +92,8 @@ impl Undo {
                 Box::pin(Self::release(tx, file, replaced)).await
             }
             records::Question::SKIP => {
-                let held = target::held(&tx.services.catalog.view(), &table, target)?;
-                Box::pin(Self::skip(tx, held)).await
+                let held_file = target::held(&tx.services.catalog.view(), &table, target)?;
+                Box::pin(Self::skip(tx, held_file)).await
             }
             _ => Err(invalid("the choices for a held file are apply and skip")),
         }
@@ -115,10 +115,10 @@ impl Undo {
     }
 
     /// Plans to leave out a held delivery.
-    pub(super) async fn skip(tx: Transaction, held: Delivery) -> Result<Self, Error> {
+    pub(super) async fn skip(tx: Transaction, held_file: Delivery) -> Result<Self, Error> {
         let (table, open) = tx.state()?;
         let log = deliveries::Log::read(&tx.services.catalog.view(), &table)?;
-        let operation = log.describe(&held);
+        let operation = log.describe(&held_file);
         let unchanged = revision::of(&tx.services, &table, open.operation, State::Undone)?;
         let pack = tx.services.packs.pack(&tx.services.catalog, &unchanged.pack)?;
         let since = operation.number;
@@ -133,36 +133,36 @@ impl Undo {
     }
 
     /// Plans to apply a held or staged delivery as it would have been without its fault.
-    async fn accept(tx: Transaction, held: Delivery) -> Result<Self, Error> {
+    async fn accept(tx: Transaction, held_file: Delivery) -> Result<Self, Error> {
         let table = tx.state()?.0;
-        let slice = slices::boundary(&tx.services, &table, &held, held.question.is_some());
-        let replaced = match (Box::pin(slice).await?, &held.question) {
+        let slice = slices::boundary(&tx.services, &table, &held_file, held_file.question.is_some());
+        let replaced = match (Box::pin(slice).await?, &held_file.question) {
             (Some(records), _) => records,
             (None, Some(asked)) if asked.is_settled() => asked.corrects.clone(),
             // Release 1.1 held such a file in the mode `replacement`.
             (None, Some(asked)) if asked.choices == [Disposition::Replace] => {
-                deliveries::earlier(&tx.services.catalog.view(), &table, &held)?
+                deliveries::earlier(&tx.services.catalog.view(), &table, &held_file)?
             }
             _ => RecordSet::default(),
         };
-        Box::pin(Self::release(tx, held, replaced)).await
+        Box::pin(Self::release(tx, held_file, replaced)).await
     }
 
     /// Plans to put a held, staged or skipped delivery in the place of the `replaced` records. Those of its
     /// own among them stay withdrawn.
     pub(super) async fn release(
         tx: Transaction,
-        held: Delivery,
+        held_file: Delivery,
         replaced: RecordSet,
     ) -> Result<Self, Error> {
         let table = tx.state()?.0;
         let log = deliveries::Log::read(&tx.services.catalog.view(), &table)?;
-        let mut operation = log.describe(&held);
+        let mut operation = log.describe(&held_file);
         // The pack followed the file when it was read, and must still fit its records. A skip may
         // have taken that change back, which is then redone.
-        if held.is_pending() {
-            let offset = held.offsets.ranges().last().map_or(0, |last| last.end - 1);
-            let last = RecordAddress { shard: held.shard, offset };
+        if held_file.is_pending() {
+            let offset = held_file.offsets.ranges().last().map_or(0, |last| last.end - 1);
+            let last = RecordAddress { shard: held_file.shard, offset };
             operation.pack_after = tx.services.catalog.view().find_commit(last)?.map(|of| of.pack);
             operation.pack_before.clone_from(&operation.pack_after);
         }
@@ -170,7 +170,7 @@ impl Undo {
         operation.boundary = corrections::with_corrections(&log.operations, &earlier);
         let mut release = Box::pin(Self::reverse(tx, operation, true)).await?;
         release.revision.release = release.revision.release.without(&replaced);
-        if let Some(pack) = held.followed {
+        if let Some(pack) = held_file.followed {
             let logged = &mut release.revision.operation;
             logged.pack_before = Some(pack.before);
             logged.pack_after = Some(pack.after);
@@ -266,13 +266,13 @@ pub(super) async fn correct(services: &Arc<Services>, request: &Correction) -> R
     };
     let tx = begin().await?;
     let table = tx.state()?.0;
-    let found = deliveries::find(&services.catalog.view(), &table, delivery)?;
-    let Some(export) = found.filter(|of| of.is_staged) else { return tx.finish().await };
+    let stored_delivery = deliveries::find(&services.catalog.view(), &table, delivery)?;
+    let Some(export) = stored_delivery.filter(|of| of.is_staged) else { return tx.finish().await };
     Box::pin(Undo::accept(tx, export.clone())).await?.apply().await?;
     let all = services.catalog.view().deliveries_to(&table)?;
-    for held in all {
-        if held.question.is_some() && slices::settles(&table, &export, &held) {
-            let skip = Undo::skip(begin().await?, held);
+    for held_file in all {
+        if held_file.question.is_some() && slices::settles(&table, &export, &held_file) {
+            let skip = Undo::skip(begin().await?, held_file);
             Box::pin(skip).await?.apply().await?;
         }
     }
@@ -290,9 +290,9 @@ pub(super) async fn store_for(
     let pack = Pack::parse(&files).map_err(|e| conflict(format!("pack {}: {e}", record.hash)))?;
     let hash = pack.hash().to_owned();
     let name = pack.name().to_owned();
-    let known = services.catalog.view().get::<Packs>(&hash)?;
+    let stored_pack = services.catalog.view().get::<Packs>(&hash)?;
     let owners = [table.tenant_id, services.cluster.system_tenant];
-    if known.is_none_or(|known| owners.iter().all(|owner| !known.tenants.contains(owner))) {
+    if stored_pack.is_none_or(|stored_pack| owners.iter().all(|owner| !stored_pack.tenants.contains(owner))) {
         let files = files.into_iter().map(|(path, content)| PackFile { path, content }).collect();
         let record = records::Pack {
             hash,

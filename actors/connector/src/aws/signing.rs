@@ -23,9 +23,9 @@ pub struct Signer {
 
 impl Signer {
     /// Uses the node's own credentials.
-    pub fn of_node(own: &AwsCredential, region: &str) -> Self {
+    pub fn of_node(credential: &AwsCredential, region: &str) -> Self {
         let credentials =
-            Credentials::new(&own.key_id, &own.secret_key, own.token.clone(), None, "node");
+            Credentials::new(&credential.key_id, &credential.secret_key, credential.token.clone(), None, "node");
         Self { credentials, region: region.to_owned() }
     }
 

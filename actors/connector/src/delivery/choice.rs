@@ -86,16 +86,16 @@ impl Choice {
         files: impl Iterator<Item = &'a Delivered>,
     ) -> Option<Self> {
         let files = Vec::from_iter(files);
-        let held = Vec::from_iter(files.iter().copied().filter(|old| old.awaits_rule()));
-        let first = held.first()?;
+        let held_files = Vec::from_iter(files.iter().copied().filter(|old| old.awaits_rule()));
+        let first = held_files.first()?;
         let asked = first.question.as_ref()?;
-        let questions = || held.iter().filter_map(|old| old.question.as_ref());
+        let questions = || held_files.iter().filter_map(|old| old.question.as_ref());
         let is_added = |old: &&&Delivered| old.question.is_some() || old.arrived == i64::MAX;
         let all = policy.rows + files.iter().filter(is_added).map(|old| old.count).sum::<u64>();
         let repeated =
-            held.iter().zip(questions()).map(|(old, asked)| old.count.min(asked.repeated));
+            held_files.iter().zip(questions()).map(|(old, asked)| old.count.min(asked.repeated));
         let distinct = all.saturating_sub(repeated.sum());
-        let last_export = held_exports(Slice::Table, &held).pop().unwrap_or_default();
+        let last_export = held_exports(Slice::Table, &held_files).pop().unwrap_or_default();
         let mut answers = vec![
             (Answer::Append, all),
             (Answer::Merge, distinct),
@@ -126,7 +126,7 @@ impl Choice {
         Some(Self {
             file: first.name.clone(),
             reason: asked.reason.strip_prefix("it ").unwrap_or(&asked.reason).to_owned(),
-            files: held.len(),
+            files: held_files.len(),
             rows: policy.rows,
             answers,
         })

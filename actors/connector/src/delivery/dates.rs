@@ -128,7 +128,7 @@ impl Dated {
 
     /// Returns whether it can be read as later than `other`. Both need a full year.
     pub fn may_follow(&self, other: &Self) -> bool {
-        let is_later = |own: (i64, i64)| (own.0, &self.time) > (own.1, &other.time);
+        let is_later = |day_pair: (i64, i64)| (day_pair.0, &self.time) > (day_pair.1, &other.time);
         let is_alike = self.shares_reading(other);
         let pairs = (0..WITHOUT_YEAR).flat_map(|a| (0..WITHOUT_YEAR).map(move |b| (a, b)));
         let pairs = pairs.filter(|(a, b)| a == b || !is_alike);
@@ -140,7 +140,7 @@ impl Dated {
     pub fn is_after(&self, time: i64) -> bool {
         let at = DateTime::from_timestamp_micros(time).unwrap_or_default();
         let day = i64::from(at.year()) * YEAR + i64::from(at.month0() * 31 + at.day0());
-        self.days.iter().flatten().all(|own| *own > day)
+        self.days.iter().flatten().all(|possible_day| *possible_day > day)
     }
 
     /// Returns the date in a file's name, or else that of its folder.
@@ -159,8 +159,8 @@ impl Dated {
         let lower = name.to_lowercase();
         let words = words(&lower);
         FORMS.iter().find_map(|form| {
-            let mut found = words.windows(form.words).map(form.read).enumerate();
-            let (at, days) = found.find(|(_, days)| *days != Days::default())?;
+            let mut readings = words.windows(form.words).map(form.read).enumerate();
+            let (at, days) = readings.find(|(_, days)| *days != Days::default())?;
             let mut after = words[at + form.words..].to_vec();
             let time = match after.as_slice() {
                 ["t", rest @ ..] => rest.iter().copied().take_while(is_number).take(3).collect(),

@@ -164,16 +164,16 @@ impl<'a> Earlier<'a> {
 
     /// Returns the files with a term, the last first.
     fn find(&self, term: &Term) -> Vec<&Delivered> {
-        let found = self.index.get(term).into_iter().flatten().rev();
-        found.map(|at| &*self.files[*at]).collect()
+        let positions = self.index.get(term).into_iter().flatten().rev();
+        positions.map(|at| &*self.files[*at]).collect()
     }
 
     /// Returns the recent files with any of some terms, the last first.
     fn sharing(&self, terms: impl Iterator<Item = Term>) -> Vec<&Delivered> {
         let lists = terms.filter_map(|term| self.index.get(&term));
-        let found: BTreeSet<&usize> =
+        let positions: BTreeSet<&usize> =
             lists.flat_map(|list| list.iter().rev().take(FILES_PER_HASH)).collect();
-        found.into_iter().rev().map(|at| &*self.files[*at]).collect()
+        positions.into_iter().rev().map(|at| &*self.files[*at]).collect()
     }
 
     /// Returns whether a file has vanished from its folder.
@@ -317,7 +317,7 @@ impl<'a> Earlier<'a> {
     fn dated_alike(&self, old: &Delivered) -> u64 {
         let Some(date) = Dated::of(&old.path) else { return 0 };
         let is_alike = |other: &&Delivered| {
-            Dated::of(&other.path).is_some_and(|own| own.days == date.days && own.time == date.time)
+            Dated::of(&other.path).is_some_and(|other_date| other_date.days == date.days && other_date.time == date.time)
         };
         self.files().rev().take(PARTS).filter(is_alike).map(|other| other.count).sum()
     }

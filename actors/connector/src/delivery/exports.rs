@@ -95,10 +95,10 @@ fn is_version(path: &str, new: &Evidence, old: &Delivered) -> bool {
 }
 
 /// Groups single files, which are in order of arrival, into the exports of a slice.
-pub fn held_exports<'a>(slice: Slice, held: &[&'a Delivered]) -> Vec<Vec<&'a Delivered>> {
+pub fn held_exports<'a>(slice: Slice, held_files: &[&'a Delivered]) -> Vec<Vec<&'a Delivered>> {
     let run = |old: &Delivered| old.ids.map(|(_, run)| run);
     let mut exports: Vec<Vec<&Delivered>> = Vec::new();
-    for &file in held {
+    for &file in held_files {
         let evidence = file.evidence().cloned().unwrap_or_default();
         let is_other = |old: &&Delivered| {
             run(old) != run(file)

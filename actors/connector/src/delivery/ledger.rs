@@ -66,7 +66,7 @@ impl Delivered {
     pub fn is_in(&self, folder: &str) -> bool {
         match folder_of(&self.path) {
             "" => !folder.is_empty() && self.has_hash_of(&format!("{folder}{}", self.path)),
-            known => known == folder,
+            stored_folder => stored_folder == folder,
         }
     }
 

@@ -104,19 +104,19 @@ pub fn is_in_period(path: &str) -> bool {
     split(path).0.into_iter().any(is_period)
 }
 
-/// Returns the listed folder that corresponds to the `period` of a manifest in the folder `own`.
-fn locate<'a>(own: &[&'a str], period: &[&'a str]) -> Vec<&'a str> {
+/// Returns the listed folder that corresponds to the `period` of a manifest in `manifest_folders`.
+fn locate<'a>(manifest_folders: &[&'a str], period: &[&'a str]) -> Vec<&'a str> {
     let last = |all: &[&str], name: &str| all.iter().rposition(|folder| *folder == name);
     let partitions = period.iter().rev().take_while(|folder| is_period(folder)).count();
-    match (last(own, "metadata").zip(last(period, "data")), own.split_last()) {
-        (Some((metadata, data)), _) if own[metadata + 1..].iter().all(|own| is_period(own)) => {
-            [&own[..metadata], &period[data..]].concat()
+    match (last(manifest_folders, "metadata").zip(last(period, "data")), manifest_folders.split_last()) {
+        (Some((metadata, data)), _) if manifest_folders[metadata + 1..].iter().all(|folder| is_period(folder)) => {
+            [&manifest_folders[..metadata], &period[data..]].concat()
         }
         // For Athena, the data is in `REPORT/year=2026/month=3` beside the manifest's folder.
         (_, Some((folder, parents))) if is_period(folder) && Some(folder) != period.last() => {
             [parents, &period[period.len().saturating_sub(partitions + 1)..]].concat()
         }
-        _ => own.to_vec(),
+        _ => manifest_folders.to_vec(),
     }
 }
 
@@ -144,12 +144,12 @@ impl Manifest {
         if !is_period(period.last()?) || !is_report && !period.contains(&"data") {
             return None;
         }
-        let mut own = split(path).0;
-        let is_copy = version.is_some() && pop_version(&mut own).is_some();
-        let folder = locate(&own, &period);
-        let periods = folder.iter().rev().take_while(|own| is_period(own)).count();
+        let mut manifest_folders = split(path).0;
+        let is_copy = version.is_some() && pop_version(&mut manifest_folders).is_some();
+        let folder = locate(&manifest_folders, &period);
+        let periods = folder.iter().rev().take_while(|name| is_period(name)).count();
         let artifacts = document.additional_artifact_keys.as_array().into_iter().flatten();
-        let artifacts = artifacts.filter_map(|own| own["name"].as_str());
+        let artifacts = artifacts.filter_map(|artifact| artifact["name"].as_str());
         Some(Self {
             // A report's keys have no bucket, and several accounts can use the same prefix.
             series: format!("{}:{}", document.account.as_deref().unwrap_or(""), joined(&period)),
@@ -176,7 +176,7 @@ impl Manifest {
     /// Returns whether a file accompanies the export's data.
     pub(super) fn is_artifact(&self, path: &str) -> bool {
         let (folders, name) = split(path);
-        self.artifacts.iter().any(|own| own == name)
+        self.artifacts.iter().any(|artifact| artifact == name)
             || folders.iter().any(|folder| STATUS_FOLDERS.contains(folder))
     }
 

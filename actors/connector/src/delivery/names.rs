@@ -128,7 +128,7 @@ pub fn without_number(label: &str) -> &str {
 
 /// Returns the name of an uploaded file without the tag that a load puts before it.
 pub fn without_tag(name: &str) -> &str {
-    name.split_once('-').map_or(name, |(_, own)| own)
+    name.split_once('-').map_or(name, |(_, original_name)| original_name)
 }
 
 /// Returns the name that an uploaded file would have in a folder. Its location is percent-encoded.

@@ -163,15 +163,15 @@ fn timeline(series: &[&Dated], reading: usize) -> Vec<i64> {
         && days.first().zip(days.last()).is_some_and(|(first, last)| first + YEAR - last <= NEAR);
     let gap = days.windows(2).find(|two| crosses_new_year && two[1] - two[0] > YEAR / 2);
     let start = gap.map_or(0, |two| two[1]);
-    let own = series.iter().filter_map(|of| of.days[reading]);
-    own.map(|day| if day < start { day + YEAR } else { day }).collect()
+    let series_days = series.iter().filter_map(|of| of.days[reading]);
+    series_days.map(|day| if day < start { day + YEAR } else { day }).collect()
 }
 
-/// Orders files that arrive together, and returns their indexes. `known` returns the dates of the
-/// table's earlier files of a series, which rule out readings.
+/// Orders files that arrive together, and returns their indexes. `known_dates` returns the dates of
+/// the table's earlier files of a series, which rule out readings.
 pub(super) fn order<'a>(
     files: &[Listed<'_>],
-    known: impl Fn(&str) -> Vec<&'a Dated>,
+    known_dates: impl Fn(&str) -> Vec<&'a Dated>,
 ) -> Vec<usize> {
     let mut by_name: Vec<usize> = (0..files.len()).collect();
     by_name.sort_by_cached_key(|at| {
@@ -190,7 +190,7 @@ pub(super) fn order<'a>(
     let mut order = by_name.clone();
     for (name, places) in places {
         let series: Vec<&Dated> = places.iter().filter_map(|at| dates[*at].as_ref()).collect();
-        let mut readings = Readings::of(&[series.clone(), known(name)].concat());
+        let mut readings = Readings::of(&[series.clone(), known_dates(name)].concat());
         if readings == Readings::default() {
             readings = Readings::of(&series);
         }

@@ -79,9 +79,9 @@ impl Times {
     pub fn share_within(&self, other: &RangeInclusive<i64>, records: u64) -> u64 {
         let Some((first, last)) = self.period() else { return 0 };
         let times = self.sample.iter().map(|(_, time)| *time);
-        let own = Vec::from_iter(times.filter(|time| (first..=last).contains(time)));
-        let shared = own.iter().filter(|time| other.contains(*time)).count();
-        records.saturating_mul(shared as u64) / own.len().max(1) as u64
+        let times_in_range = Vec::from_iter(times.filter(|time| (first..=last).contains(time)));
+        let shared = times_in_range.iter().filter(|time| other.contains(*time)).count();
+        records.saturating_mul(shared as u64) / times_in_range.len().max(1) as u64
     }
 
     /// Returns the usual number of days from one to the next, with room for a longer month.
@@ -96,14 +96,14 @@ impl Times {
     fn outermost<'a>(&self, mut days: impl Iterator<Item = (&'a i64, &'a Day)>) -> Option<Day> {
         let (mut previous, inner) = days.next()?;
         let step = if inner.count >= BUSY { self.step().max(WEEKEND) } else { self.step() };
-        let mut found = None;
+        let mut matching_day = None;
         for (number, day) in days.filter(|(_, day)| 3 * day.count >= 2 * inner.count) {
             if number.abs_diff(*previous) > step {
                 break;
             }
             previous = number;
-            found = Some(*day);
+            matching_day = Some(*day);
         }
-        found
+        matching_day
     }
 }

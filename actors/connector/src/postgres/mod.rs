@@ -49,19 +49,19 @@ pub struct Verify {
 
 /// Sets libpq's `sslmode`. `roots` are certificates in PEM, trusted in place of the system's.
 fn set_sslmode(config: &mut Config, mode: &str, roots: Option<&str>) -> Result<Verify, String> {
-    let own = roots.map(read_roots).transpose()?;
+    let custom_roots = roots.map(read_roots).transpose()?;
     let (tls, roots) = match mode {
         "disable" => (SslMode::Disable, None),
-        "allow" | "prefer" => (SslMode::Prefer, own),
-        "require" => (SslMode::Require, own),
+        "allow" | "prefer" => (SslMode::Prefer, custom_roots),
+        "require" => (SslMode::Require, custom_roots),
         // Public CAs issue certificates to anyone, so libpq also rejects this combination.
-        "verify-ca" if own.is_none() => {
+        "verify-ca" if custom_roots.is_none() => {
             return Err(
                 "sslmode: verify-ca requires sslrootcert; set it or use verify-full".to_owned()
             );
         }
         "verify-ca" | "verify-full" => {
-            (SslMode::Require, own.or_else(|| Some(Arc::clone(&SYSTEM_ROOTS))))
+            (SslMode::Require, custom_roots.or_else(|| Some(Arc::clone(&SYSTEM_ROOTS))))
         }
         _ => {
             let modes = "disable, allow, prefer, require, verify-ca or verify-full";
@@ -183,9 +183,9 @@ pub async fn connect(
 }
 
 async fn look_up(host: &str, reach: NetworkPolicy) -> Result<Vec<IpAddr>, SourceError> {
-    let found = tokio::net::lookup_host((host, 0)).await;
-    let found = found.map_err(|e| retry(format!("{host}: {e}")))?;
-    Ok(found.map(|a| a.ip()).filter(|ip| reach.has(host, *ip)).take(MAX_ADDRESSES).collect())
+    let addresses = tokio::net::lookup_host((host, 0)).await;
+    let addresses = addresses.map_err(|e| retry(format!("{host}: {e}")))?;
+    Ok(addresses.map(|a| a.ip()).filter(|ip| reach.has(host, *ip)).take(MAX_ADDRESSES).collect())
 }
 
 /// Creates a retryable error.

@@ -45,7 +45,7 @@ pub(super) fn flag_in(file: &'static File) {
 
 extern "C" fn on_fault(signal: c_int, info: *mut libc::siginfo_t, _: *mut c_void) {
     let Some(installed) = INSTALLED.get() else { return };
-    let previous = SIGNALS.iter().zip(&installed.previous).find(|(own, _)| **own == signal);
+    let previous = SIGNALS.iter().zip(&installed.previous).find(|(handled, _)| **handled == signal);
     // SAFETY: the calls are async-signal-safe, the file is never closed, and the kernel passes a
     // valid `info` because of `SA_SIGINFO`.
     unsafe {

@@ -152,7 +152,7 @@ impl<'a> Lineages<'a> {
         });
         // Most versions of a pack leave a mart unchanged, and need no copy of their own.
         let lineage =
-            versions.values().find(|known| **known == lineage).cloned().unwrap_or(lineage);
+            versions.values().find(|stored_lineage| **stored_lineage == lineage).cloned().unwrap_or(lineage);
         versions.insert(day.build.pack.clone(), lineage.clone());
         Ok(lineage)
     }

@@ -44,7 +44,7 @@ pub(crate) async fn find(
     tenant: TenantId,
     values: &Values<'_>,
 ) -> Result<Found> {
-    let mut found = Found::default();
+    let mut gold_matches = Found::default();
     let select = |rows: &RecordBatch| values.identified(rows);
     let referring = |rows: &RecordBatch| values.referring(rows);
     let mut tables = services.catalog.view().tables(tenant)?;
@@ -54,20 +54,20 @@ pub(crate) async fn find(
             if day.is_index() {
                 continue;
             }
-            let own = day.count(&services.store, &select).await?;
+            let subject_rows = day.count(&services.store, &select).await?;
             let cleared = day.count(&services.store, &referring).await?;
             if day.build.is_frozen() && cleared.iter().any(|rows| *rows > 0) {
-                check_references(services, engine, &day, values, &mut found).boxed().await?;
+                check_references(services, engine, &day, values, &mut gold_matches).boxed().await?;
             }
-            for (rows, cleared) in own.into_iter().zip(cleared).filter(|pair| *pair != (0, 0)) {
-                let sum = found.tables.entry((table.layer, table.name.clone())).or_default();
+            for (rows, cleared) in subject_rows.into_iter().zip(cleared).filter(|pair| *pair != (0, 0)) {
+                let sum = gold_matches.tables.entry((table.layer, table.name.clone())).or_default();
                 sum.rows += rows;
                 sum.cleared += cleared;
                 sum.files += 1;
             }
         }
     }
-    Ok(found)
+    Ok(gold_matches)
 }
 
 /// Notes the references in a SQL table that need a user's decision, or that cannot be null.
@@ -76,7 +76,7 @@ async fn check_references(
     engine: &QueryEngine,
     day: &Day,
     values: &Values<'_>,
-    found: &mut Found,
+    matches: &mut Found,
 ) -> Result<()> {
     let table = &day.table;
     let required = engine.session(table.tenant_id, None)?.views()?.required_columns(&table.name);
@@ -86,14 +86,14 @@ async fn check_references(
         let rows = filter_record_batch(&batch, &BooleanArray::from(values.referring(&batch)?))?;
         for reference in values.identifiers.references("", &rows)?.into_iter().flatten() {
             if reference.role == Role::Unknown {
-                found.undecided.insert(place(rows.schema_ref().field(reference.column).name()));
+                matches.undecided.insert(place(rows.schema_ref().field(reference.column).name()));
             }
         }
         let cleared = values.identifiers.clear("", &rows)?;
         let has_null = |name: &&String| {
             cleared.column_by_name(name).is_some_and(|column| column.null_count() > 0)
         };
-        found.required.extend(required.iter().filter(has_null).map(|name| place(name)));
+        matches.required.extend(required.iter().filter(has_null).map(|name| place(name)));
     }
     Ok(())
 }
@@ -157,8 +157,8 @@ impl Marts<'_> {
     ) -> Result<BTreeSet<String>> {
         let mut derived = BTreeSet::new();
         for name in lineage.shows.keys() {
-            let own = ((table.layer, table.name.clone()), name.clone());
-            for from in origins.get(&own).cloned().unwrap_or_default() {
+            let gold_column = ((table.layer, table.name.clone()), name.clone());
+            for from in origins.get(&gold_column).cloned().unwrap_or_default() {
                 let (layer, source) = &from.0;
                 if has_rows(self.findings, *layer, source)
                     && if_possible(self.has_identifier(&from).await)? == Some(true)
@@ -212,14 +212,14 @@ impl Marts<'_> {
     /// Adds the days that may show the person and that their queries reproduce. Call this before
     /// any row is erased.
     pub async fn with_reproducible(&self) -> Result<Findings> {
-        let mut found =
+        let mut updated_findings =
             Findings { days: BTreeSet::new(), edited: Vec::new(), ..self.findings.clone() };
         let mut origins = Origins::new();
         let mut room = MAX_UNEXPLAINED;
         let mut lineages = Lineages::new(self.engine);
         let mut pending = Vec::new();
         let mut affected = tables::all(self.services, self.tenant, self.findings)?;
-        affected.retain(|own| own.is_affected);
+        affected.retain(|derived| derived.is_affected);
         for Derived { table, .. } in &affected {
             for day in days(self.services, table)? {
                 if day.is_index() || day.files.is_empty() || self.is_rebuilt(&day)? {
@@ -238,13 +238,13 @@ impl Marts<'_> {
             let Some(baseline) = baseline else { continue };
             let size = baseline.unexplained.len() + baseline.entered.len();
             if !lineage.is_partial(&baseline) {
-                found.days.insert(day.id());
+                updated_findings.days.insert(day.id());
             } else if size <= room {
                 room -= size;
-                found.edited.push((day.id(), baseline));
+                updated_findings.edited.push((day.id(), baseline));
             }
         }
-        Ok(found)
+        Ok(updated_findings)
     }
 
     /// Rewrites the days that were built before the erasure, except the newest of a `rebuilt` table.

@@ -16,32 +16,32 @@ use crate::commands::{BATCH, propose};
 
 fn find(catalog: &Catalog, tenant: TenantId, subject: &Subject) -> Result<Vec<QuotedValue>, Error> {
     let quotes = |text: &String| subject.text(text.as_bytes());
-    let mut found = Vec::new();
+    let mut quoted_values = Vec::new();
     catalog.each::<Alerts>(&tenant, |(_, at), alert| {
-        found.extend(quotes(&alert.message).then_some(QuotedValue::Alert(at)));
+        quoted_values.extend(quotes(&alert.message).then_some(QuotedValue::Alert(at)));
     })?;
     let of_run = |run: Run| {
         let mut messages = run.error.iter().chain(&run.gaps);
         messages.any(|message| quotes(&message.text)).then_some(QuotedValue::Run(run.id))
     };
-    catalog.each::<Runs>(&tenant, |_, run| found.extend(of_run(run)))?;
-    catalog.each::<PastRuns>(&tenant, |_, run| found.extend(of_run(run)))?;
+    catalog.each::<Runs>(&tenant, |_, run| quoted_values.extend(of_run(run)))?;
+    catalog.each::<PastRuns>(&tenant, |_, run| quoted_values.extend(of_run(run)))?;
     catalog.each::<RunProfiles>(&tenant, |(_, run, entity), profile| {
         let columns = profile.values.into_iter().filter(|(_, all)| all.seen.iter().any(quotes));
-        found.extend(columns.map(|(column, _)| QuotedValue::Profile(run, entity.clone(), column)));
+        quoted_values.extend(columns.map(|(column, _)| QuotedValue::Profile(run, entity.clone(), column)));
     })?;
     catalog.each::<Histories>(&tenant, |(_, connector, entity), history| {
         let columns = history.values.into_iter().filter(|(_, all)| all.last.keys().any(quotes));
-        found.extend(
+        quoted_values.extend(
             columns.map(|(column, _)| QuotedValue::History(connector, entity.clone(), column)),
         );
     })?;
     catalog.each::<Closings>(&tenant, |(_, month, revision), closing| {
         if closing.restated.values().any(|figure| quotes(&figure.why)) {
-            found.push(QuotedValue::Closing(month, revision));
+            quoted_values.push(QuotedValue::Closing(month, revision));
         }
     })?;
-    Ok(found)
+    Ok(quoted_values)
 }
 
 /// Returns the saved charts and queries whose name, filters or SQL have an identifier.

@@ -137,12 +137,12 @@ impl Lineage {
         self.label.iter().any(|(name, is_collected)| *is_collected && name == column)
     }
 
-    /// Adds the columns of its `table` to `known`, with their origins through the known ones.
-    pub fn extend(&self, table: &Table, known: &mut Origins) {
+    /// Adds the columns of its `table` to `origins`, with their origins through the known ones.
+    pub fn extend(&self, table: &Table, origins: &mut Origins) {
         for (name, from) in &self.shows {
-            let earlier = from.iter().filter_map(|column| known.get(column)).flatten();
+            let earlier = from.iter().filter_map(|column| origins.get(column)).flatten();
             let all: Vec<ColumnName> = earlier.chain(from).cloned().collect();
-            known.entry(((table.layer, table.name.clone()), name.clone())).or_default().extend(all);
+            origins.entry(((table.layer, table.name.clone()), name.clone())).or_default().extend(all);
         }
     }
 

@@ -150,33 +150,33 @@ impl Marts<'_> {
         let mut review = Review::default();
         let mut upstream = Origins::new();
         let suspected = |rows: &RecordBatch| self.values.suspected(rows);
-        for own in &all {
-            let name = own.name();
+        for derived in &all {
+            let name = derived.name();
             let mut kept = BTreeMap::<String, u64>::new();
-            for day in days(services, &own.table)? {
+            for day in days(services, &derived.table)? {
                 let is_table = day.build.is_frozen();
                 let is_recomputed = stage == Stage::After
                     && (day.build.snapshot >= floor || self.findings.days.contains(&day.id()));
                 if day.is_index() || day.files.is_empty() {
                     continue;
                 }
-                if !is_table && (!own.is_affected || is_recomputed) {
+                if !is_table && (!derived.is_affected || is_recomputed) {
                     continue;
                 }
                 // The readers of an affected SQL table need its origins in any case.
-                if !(is_table && own.is_affected)
+                if !(is_table && derived.is_affected)
                     && day.count(store, &suspected).await?.iter().all(|rows| *rows == 0)
                 {
                     continue;
                 }
                 let lineage = lineages.of(&day).await?;
                 if let Some(lineage) = lineage.as_ref().filter(|_| is_table) {
-                    lineage.extend(&own.table, &mut upstream);
+                    lineage.extend(&derived.table, &mut upstream);
                 }
                 let values = &self.values;
                 let lineage = lineage.as_deref();
                 let scale = Scale { values, day: &day, lineage, tables: &all, upstream: &upstream };
-                let (tally, is_traced) = match stage == Stage::Before && own.is_affected {
+                let (tally, is_traced) = match stage == Stage::Before && derived.is_affected {
                     true => self.predict(&scale, &mut queries).boxed().await?,
                     false => (self.tally(&scale, Fate::Kept).await?, true),
                 };

@@ -64,16 +64,16 @@ pub(crate) fn all(services: &Services, tenant: TenantId, of: &Findings) -> Resul
     }
     let mut ordered = Vec::new();
     while !pending.is_empty() {
-        let is_pending = |id: &TableId| pending.iter().any(|(own, _)| own.table.id == *id);
+        let is_pending = |id: &TableId| pending.iter().any(|(derived, _)| derived.table.id == *id);
         let ready = pending.iter().position(|(_, inputs)| !inputs.iter().any(is_pending));
-        let (mut own, inputs) = pending.remove(ready.unwrap_or(0));
-        own.is_affected |= !inputs.is_subset(&unaffected);
+        let (mut derived, inputs) = pending.remove(ready.unwrap_or(0));
+        derived.is_affected |= !inputs.is_subset(&unaffected);
         // A mart can read its own earlier days.
-        own.is_from_silver &=
-            inputs.iter().all(|id| *id == own.table.id || from_silver.contains(id));
-        unaffected.extend((!own.is_affected).then_some(own.table.id));
-        from_silver.extend(own.is_from_silver.then_some(own.table.id));
-        ordered.push(own);
+        derived.is_from_silver &=
+            inputs.iter().all(|id| *id == derived.table.id || from_silver.contains(id));
+        unaffected.extend((!derived.is_affected).then_some(derived.table.id));
+        from_silver.extend(derived.is_from_silver.then_some(derived.table.id));
+        ordered.push(derived);
     }
     Ok(ordered)
 }

@@ -58,7 +58,7 @@ struct Traces {
     unique: BTreeSet<SubjectTerm>,
     ambiguous: BTreeSet<SubjectTerm>,
     /// The values that the person's rows have, by column.
-    own: BTreeMap<String, BTreeSet<u64>>,
+    subject_values: BTreeMap<String, BTreeSet<u64>>,
     /// The IDs that other rows have, by column.
     shared: BTreeMap<String, BTreeSet<u64>>,
 }
@@ -91,14 +91,14 @@ impl Traces {
     fn store(mut self, findings: &mut Findings) {
         let remaining: BTreeSet<u64> =
             self.unique.iter().chain(&self.ambiguous).map(digest).collect();
-        self.own.retain(|column, values| {
+        self.subject_values.retain(|column, values| {
             let shared = self.shared.remove(column).unwrap_or_default();
             values.retain(|value| remaining.contains(value) && !shared.contains(value));
             !values.is_empty()
         });
         findings.traces = self.unique.into_iter().collect();
         findings.ambiguous = self.ambiguous.into_iter().collect();
-        findings.columns = self.own;
+        findings.columns = self.subject_values;
     }
 }
 
@@ -109,20 +109,20 @@ pub async fn find(
     tenant: TenantId,
     key: &ErasureKey,
     subject: &Subject,
-    found: &Found,
+    row_matches: &Found,
     findings: &mut Findings,
 ) -> Result<()> {
     let mut tables = services.catalog.view().tables(tenant)?;
     tables.retain(|table| table.layer == Layer::Silver);
     let has_person = |table: &Table| {
         let name = stored_table(table.layer, &table.name);
-        found.tables.keys().any(|(layer, own)| stored_table(*layer, own) == name)
+        row_matches.tables.keys().any(|(layer, table_name)| stored_table(*layer, table_name) == name)
     };
-    let keys: BTreeSet<&str> = found.keys.keys().map(|of| of.key.as_str()).collect();
-    let mut traces = Traces { own: findings.columns.clone(), ..Traces::default() };
+    let keys: BTreeSet<&str> = row_matches.keys.keys().map(|of| of.key.as_str()).collect();
+    let mut traces = Traces { subject_values: findings.columns.clone(), ..Traces::default() };
     // Earlier releases stored IDs with the name of their column.
-    let known = findings.traces.iter().filter(|t| !matches!(t.scope, TermScope::Column { .. }));
-    traces.unique.extend(known.cloned());
+    let earlier_traces = findings.traces.iter().filter(|t| !matches!(t.scope, TermScope::Column { .. }));
+    traces.unique.extend(earlier_traces.cloned());
     traces.ambiguous.extend(findings.ambiguous.iter().cloned());
 
     for table in tables.iter().filter(|table| has_person(table)) {
@@ -167,7 +167,7 @@ pub async fn find(
                         if !is_own[row] && !is_copy {
                             traces.share(term, &column, is_unrelated_seed);
                         } else if !(is_copy && is_id(term)) {
-                            traces.own.entry(column.clone()).or_default().insert(digest(term));
+                            traces.subject_values.entry(column.clone()).or_default().insert(digest(term));
                         }
                     });
                 })?;
@@ -196,14 +196,14 @@ pub async fn in_sql_table(
     let mut all = days(services, table)?;
     all.retain(|day| day.build.is_frozen());
     for is_own in [true, false] {
-        let known = Subject::of(key, &Vec::from_iter(texts.iter().cloned()), []);
+        let key_subject = Subject::of(key, &Vec::from_iter(texts.iter().cloned()), []);
         for day in &all {
             let mut batches = day.live_rows(&services.store);
             while let Some(batch) = batches.try_next().await? {
                 let wanted =
                     identifiers.rows("", &batch)?.into_iter().map(|hit| Some(hit == is_own));
                 let rows = filter_record_batch(&batch, &wanted.collect::<BooleanArray>())?;
-                known.visit_rows("", &rows, &mut |_, term| {
+                key_subject.visit_rows("", &rows, &mut |_, term| {
                     texts.remove(term);
                 })?;
                 for column in rows.columns().iter().filter(|_| is_own) {

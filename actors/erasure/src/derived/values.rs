@@ -101,7 +101,7 @@ pub(super) struct Scale<'a> {
 
 impl Scale<'_> {
     fn source(&self, column: &str) -> Source<'_> {
-        let held = &self.values.findings.columns;
+        let subject_columns = &self.values.findings.columns;
         let is_table = self.day.build.is_frozen();
         let mut source = Source { is_from_silver: !is_table, ..Source::default() };
         let shown = self.lineage.and_then(|of| of.shows.get(column)).into_iter().flatten();
@@ -110,19 +110,19 @@ impl Scale<'_> {
         for ((layer, table), name) in origins {
             let has_person = has_rows(self.values.findings, *layer, table);
             let table = input_name(*layer, table);
-            let stored = self.tables.iter().find(|own| own.name() == table);
-            source.has_unrelated_origin |= !stored.map_or(has_person, |own| own.is_affected);
-            source.origins.extend(held.get(&format!("{table}.{name}")));
+            let stored = self.tables.iter().find(|derived| derived.name() == table);
+            source.has_unrelated_origin |= !stored.map_or(has_person, |derived| derived.is_affected);
+            source.origins.extend(subject_columns.get(&format!("{table}.{name}")));
             if matches!(layer, Layer::Gold | Layer::Platinum) {
-                let stored = stored.filter(|own| own.is_from_silver);
+                let stored = stored.filter(|derived| derived.is_from_silver);
                 source.is_from_silver &= stored.is_some();
-                source.has_computed_origin |= stored.is_some_and(|own| own.is_affected);
+                source.has_computed_origin |= stored.is_some_and(|derived| derived.is_affected);
             }
         }
         source.is_copy = self.lineage.is_some_and(|of| of.copies.contains(column));
         if is_table && self.lineage.is_none_or(|of| of.is_edited) {
             let suffix = format!(".{column}");
-            let named = held.iter().filter(|(name, _)| name.ends_with(&suffix));
+            let named = subject_columns.iter().filter(|(name, _)| name.ends_with(&suffix));
             source.namesakes.extend(named.map(|(_, values)| values));
         }
         source

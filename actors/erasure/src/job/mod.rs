@@ -243,8 +243,8 @@ impl Eraser {
             + waiting::discard(&services.store, tenant, &detector).boxed().await?;
 
         let subject = person.subject();
-        let found = rewrite::find(services, tenant, &subject).await?;
-        if let Some((layer, name)) = found.tables.keys().next() {
+        let matches = rewrite::find(services, tenant, &subject).await?;
+        if let Some((layer, name)) = matches.tables.keys().next() {
             let from = ErasureStep::Verify;
             let to = ErasureStep::Rewrite;
             propose(services, SubjectCommand::Advance { tenant, request: number, from, to })
@@ -258,7 +258,7 @@ impl Eraser {
             .await?;
         let review = person.marts(&self.engine).review(Stage::After).boxed().await?;
         let checks = report::Checks {
-            found,
+            matches,
             rescan: rescan::rescan(services, tenant, &detector).boxed().await?,
             records,
             review,

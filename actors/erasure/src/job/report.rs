@@ -32,7 +32,7 @@ const NEVER_CHECKED: [(&str, &str); 7] = [
 
 /// The results of the last step.
 pub(super) struct Checks {
-    pub found: Found,
+    pub matches: Found,
     pub rescan: Rescan,
     pub records: RecordsByKind,
     pub review: Review,
@@ -98,10 +98,10 @@ pub(super) fn certificate(
             "holds": "no rows; alerts, profiles and archived runs in it may quote single values",
         })
     });
-    let matches = checks.review.matches.iter().map(|own| {
-        let table = detector.printable(&own.table);
-        let column = detector.printable(&own.column);
-        json!({ "table": table, "column": column, "rows": own.rows })
+    let matches = checks.review.matches.iter().map(|hit| {
+        let table = detector.printable(&hit.table);
+        let column = detector.printable(&hit.column);
+        json!({ "table": table, "column": column, "rows": hit.rows })
     });
     let sinks = view.running_sinks(tenant)?.into_iter().map(|sink| sink.name);
     let slug = view.get::<Tenants>(&tenant)?.map(|record| record.slug);
@@ -122,9 +122,9 @@ pub(super) fn certificate(
         "sinks": sinks.collect::<Vec<_>>(),
         "catalog_records_cleared": request.cleared + checks.saved_items,
         "rescan": {
-            "files": checks.found.files_scanned,
-            "rows": checks.found.rows_scanned,
-            "hits": checks.found.tables.values().map(|hits| hits.rows).sum::<u64>(),
+            "files": checks.matches.files_scanned,
+            "rows": checks.matches.rows_scanned,
+            "hits": checks.matches.tables.values().map(|hits| hits.rows).sum::<u64>(),
             "objects": checks.rescan.objects,
             "bytes": checks.rescan.bytes,
             "objects_with_mentions": checks.rescan.hits.len(),
@@ -182,8 +182,8 @@ fn exceptions(
     }
     if !checks.records.is_empty() {
         let counts: BTreeMap<_, _> =
-            checks.records.iter().map(|(kind, own)| (*kind, own.kept)).collect();
-        let definitions = checks.records.values().flat_map(|own| &own.definitions);
+            checks.records.iter().map(|(kind, outcome)| (*kind, outcome.kept)).collect();
+        let definitions = checks.records.values().flat_map(|outcome| &outcome.definitions);
         all.push(json!({
             "kind": "catalog",
             "reason": "an identifier occurs in the catalog, such as in a file name, a user account \

@@ -33,7 +33,7 @@ async fn mentions(store: &Store, upload: &WaitingUpload, detector: &Arc<Detector
         match rescan::raw(store, detector, &part.key(&upload.folder), *size).await {
             Ok(false) => {}
             Err(e) if e.code() == ErrorCode::NotFound => {}
-            found => return found,
+            outcome => return outcome,
         }
     }
     Ok(false)

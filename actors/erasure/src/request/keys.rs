@@ -65,8 +65,8 @@ impl Keys {
     }
 
     /// Returns the hashes that select every version of the keys, except those that are `contested`.
-    pub fn claims(&self, found: &Found, contested: &BTreeSet<RowKey>) -> Result<Vec<[u8; 32]>> {
-        let keys = found.keys.keys().filter(|of| !self.is_position(of));
+    pub fn claims(&self, matches: &Found, contested: &BTreeSet<RowKey>) -> Result<Vec<[u8; 32]>> {
+        let keys = matches.keys.keys().filter(|of| !self.is_position(of));
         if keys.clone().count() > MAX_KEYS {
             let why = format!(
                 "the subject matches more than {MAX_KEYS} rows; erase it table by table with \
@@ -88,11 +88,11 @@ impl Keys {
         Ok(hashes)
     }
 
-    /// Returns the hashes that let a source give the person's keys to other people. `found` must
+    /// Returns the hashes that let a source give the person's keys to other people. `matches` must
     /// have all versions of the keys.
-    pub fn reusable(&self, found: &Found) -> Vec<[u8; 32]> {
+    pub fn reusable(&self, matches: &Found) -> Vec<[u8; 32]> {
         let mut hashes = Vec::new();
-        for (of, identities) in &found.keys {
+        for (of, identities) in &matches.keys {
             if Self::is_permanent(of) || self.is_position(of) {
                 continue;
             }

@@ -107,10 +107,10 @@ pub async fn plan(
     };
     let terms = who.hash(services, tenant, &key)?;
     let mut person = Person::new(services, tenant, key, &terms)?;
-    let found = person.survey(engine).await?;
-    let refusal = references::refusal(&found, who.other_rows).map(|e| e.message);
-    let mut plan = Plan { holds: person.holds(&found).await?, refusal, ..Plan::default() };
-    for ((layer, name), hits) in found.tables {
+    let matches = person.survey(engine).await?;
+    let refusal = references::refusal(&matches, who.other_rows).map(|e| e.message);
+    let mut plan = Plan { holds: person.holds(&matches).await?, refusal, ..Plan::default() };
+    for ((layer, name), hits) in matches.tables {
         let table =
             PlannedTable { rows: hits.rows, cleared: hits.cleared, files: hits.files, mentions: 0 };
         plan.tables.insert(format!("{layer}.{name}"), table);
@@ -163,8 +163,8 @@ pub async fn start(
             }
         }
         if !std::mem::replace(&mut is_checked, true) {
-            let found = person.survey(engine).await?;
-            references::refusal(&found, who.other_rows).map_or(Ok(()), Err)?;
+            let matches = person.survey(engine).await?;
+            references::refusal(&matches, who.other_rows).map_or(Ok(()), Err)?;
         }
         let number = counter.last + 1;
         let command = SubjectCommand::Request(Box::new(SubjectErasure {

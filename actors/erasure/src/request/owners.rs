@@ -58,17 +58,17 @@ async fn in_table(
     let mut contested = BTreeSet::new();
     let mut keys = BTreeMap::<(String, String), Vec<&RowKey>>::new();
     let mut others = BTreeMap::<(String, String), Vec<&RowKey>>::new();
-    for (of, own) in named.keys.iter().filter(|(of, _)| of.table == table.name) {
+    for (of, identities) in named.keys.iter().filter(|(of, _)| of.table == table.name) {
         keys.entry((of.scope.clone(), of.key.clone())).or_default().push(of);
         let identifies = |column: &str| {
-            let mut cells = own.iter().flat_map(|own| &own.cells);
+            let mut cells = identities.iter().flat_map(|identity| &identity.cells);
             cells.any(|(name, value)| name == column && by_identifier.cell(&of.table, name, value))
         };
-        for other in all.keys.get(of).into_iter().flat_map(|all| all.difference(own)) {
-            if own.iter().all(|own| own.is_unrelated_to(other)) {
+        for other in all.keys.get(of).into_iter().flat_map(|all| all.difference(identities)) {
+            if identities.iter().all(|identity| identity.is_unrelated_to(other)) {
                 contested.insert(of.clone());
             }
-            let is_same = own.iter().any(|own| own.continues_in(other, &of.key));
+            let is_same = identities.iter().any(|identity| identity.continues_in(other, &of.key));
             for label in labels(other) {
                 if identifies(&label.0) || label.0.is_empty() && !is_same {
                     others.entry(label).or_default().push(of);
@@ -98,7 +98,7 @@ async fn in_table(
                 }
                 let same = keys.get(&(scope.to_owned(), key.to_owned())).filter(|_| has_key);
                 for &of in same.into_iter().flatten() {
-                    if !named.keys[of].iter().any(|own| own.continues_in(&current, key)) {
+                    if !named.keys[of].iter().any(|identity| identity.continues_in(&current, key)) {
                         contested.insert(of.clone());
                     }
                 }

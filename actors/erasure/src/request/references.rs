@@ -29,25 +29,25 @@ fn listed(places: &BTreeSet<String>) -> String {
 }
 
 /// Returns why the rows that were found cannot be treated as the user has chosen, if they cannot.
-pub(super) fn refusal(found: &Found, choice: OtherRows) -> Option<Error> {
-    let why = if choice == OtherRows::Undecided && !found.undecided.is_empty() {
+pub(super) fn refusal(matches: &Found, choice: OtherRows) -> Option<Error> {
+    let why = if choice == OtherRows::Undecided && !matches.undecided.is_empty() {
         format!(
             "the subject is in {}, whose rows may be about someone or something else; add \
              `--other-rows keep` to clear only the value, or `--other-rows erase` to erase those \
              rows, or name the subject's own columns, as in --subject TABLE.COLUMN=VALUE",
-            listed(&found.undecided)
+            listed(&matches.undecided)
         )
-    } else if choice == OtherRows::Undecided && !found.keyed.is_empty() {
+    } else if choice == OtherRows::Undecided && !matches.keyed.is_empty() {
         format!(
             "rows of {} refer to the subject in their key, which cannot be cleared; add \
              `--other-rows keep` to erase these rows and keep those of other tables",
-            listed(&found.keyed)
+            listed(&matches.keyed)
         )
-    } else if !found.required.is_empty() {
+    } else if !matches.required.is_empty() {
         format!(
             "rows that refer to the subject cannot be kept without the value, because {} requires \
              it; remove that rule or constraint, or add `--other-rows erase` to erase the rows",
-            listed(&found.required)
+            listed(&matches.required)
         )
     } else {
         return None;

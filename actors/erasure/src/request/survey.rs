@@ -92,21 +92,21 @@ impl<'a> Person<'a> {
         let services = self.services;
         let tenant = self.tenant;
         let by_identifier = self.subject();
-        let mut found = rewrite::find(services, tenant, &by_identifier).await?;
+        let mut matches = rewrite::find(services, tenant, &by_identifier).await?;
         let keys = Keys::new(services, tenant, &self.key)?;
         let recorded = self.findings.keys.clone();
-        self.findings.keys.extend(keys.claims(&found, &BTreeSet::new())?);
+        self.findings.keys.extend(keys.claims(&matches, &BTreeSet::new())?);
         if self.findings.keys != recorded {
             let by_key = self.subject();
-            let named = found;
-            found = rewrite::find(services, tenant, &by_key).await?;
+            let named = matches;
+            matches = rewrite::find(services, tenant, &by_key).await?;
             let contested =
-                owners::contested(services, tenant, (&*by_identifier, &named), (&*by_key, &found));
+                owners::contested(services, tenant, (&*by_identifier, &named), (&*by_key, &matches));
             let contested = Box::pin(contested).await?;
             if !contested.is_empty() {
                 self.findings.keys = recorded;
-                self.findings.keys.extend(keys.claims(&found, &contested)?);
-                found = rewrite::find(services, tenant, &self.subject()).await?;
+                self.findings.keys.extend(keys.claims(&matches, &contested)?);
+                matches = rewrite::find(services, tenant, &self.subject()).await?;
             }
         }
         let identified = gold::find(services, engine, tenant, &self.values()).await?;
@@ -120,22 +120,22 @@ impl<'a> Person<'a> {
         }
         let subject = self.subject();
         let findings = &mut self.findings;
-        traces::find(services, tenant, &self.key, &subject, &found, findings).await?;
+        traces::find(services, tenant, &self.key, &subject, &matches, findings).await?;
         if !findings.keys.is_empty() {
             let texts = findings.traces.iter().filter(|term| term.scope == TermScope::Mention);
-            findings.keys.extend(texts.map(|term| term.hmac).chain(keys.reusable(&found)));
+            findings.keys.extend(texts.map(|term| term.hmac).chain(keys.reusable(&matches)));
         }
-        found.tables.extend(identified.tables);
-        found.undecided.extend(identified.undecided);
-        found.required.extend(identified.required);
-        findings.shared.extend(found.shared.iter().cloned());
-        let names = found.tables.keys().map(|(layer, name)| tables::input_name(*layer, name));
+        matches.tables.extend(identified.tables);
+        matches.undecided.extend(identified.undecided);
+        matches.required.extend(identified.required);
+        findings.shared.extend(matches.shared.iter().cloned());
+        let names = matches.tables.keys().map(|(layer, name)| tables::input_name(*layer, name));
         findings.tables.get_or_insert_default().extend(names);
-        Ok(found)
+        Ok(matches)
     }
 
     /// Returns the names of the legal holds that cover any of the found rows.
-    pub async fn holds(&self, found: &Found) -> Result<Vec<String>, Error> {
+    pub async fn holds(&self, matches: &Found) -> Result<Vec<String>, Error> {
         let services = self.services;
         let tenant = self.tenant;
         let mut names = Vec::new();
@@ -146,12 +146,12 @@ impl<'a> Person<'a> {
                 HoldScope::Table(..) => false,
                 HoldScope::Subject(terms) => {
                     // The hold may name the same person by another identifier.
-                    let held = Arc::new(Subject::new(services, tenant, terms)?);
-                    let is_named = |own: &SubjectTerm| {
-                        terms.contains(&SubjectTerm { keeps_references: false, ..own.clone() })
+                    let held_subject = Arc::new(Subject::new(services, tenant, terms)?);
+                    let is_named = |term: &SubjectTerm| {
+                        terms.contains(&SubjectTerm { keeps_references: false, ..term.clone() })
                     };
                     self.terms.iter().any(is_named)
-                        || rewrite::find(services, tenant, &held).await?.overlaps(found)
+                        || rewrite::find(services, tenant, &held_subject).await?.overlaps(matches)
                 }
             };
             names.extend(covers.then_some(hold.name));
@@ -161,7 +161,7 @@ impl<'a> Person<'a> {
         for mart in marts.iter().filter(|mart| mart.is_affected) {
             names.extend(view.hold_on(&mart.table)?.map(|hold| hold.name));
         }
-        for (layer, name) in found.tables.keys() {
+        for (layer, name) in matches.tables.keys() {
             if let Some(table) = view.table_by_name(tenant, *layer, name)? {
                 names.extend(view.hold_on(&table)?.map(|hold| hold.name));
             }
@@ -178,8 +178,8 @@ impl<'a> Person<'a> {
         }
         // Every step must work with the findings in the journal.
         let recorded = self.findings.clone();
-        let found = self.survey(engine).await?;
-        let mut holds = self.holds(&found).await?;
+        let matches = self.survey(engine).await?;
+        let mut holds = self.holds(&matches).await?;
         self.findings = recorded;
         let Some(name) = holds.pop() else { return Ok(()) };
         let why = format!("legal hold {name:?} covers the subject's data; release the hold first");

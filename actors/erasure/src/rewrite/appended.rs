@@ -36,7 +36,7 @@ pub(super) async fn visit(
     let groups: Vec<&[FileEntry]> =
         entries.chunk_by(|a, b| a.versions().1 >= b.versions().0).collect();
     for group in groups {
-        let mut found = Vec::new();
+        let mut hits_by_file = Vec::new();
         let mut updates = HashSet::new();
         for FileEntry { file, .. } in group {
             let vector = file.hidden_vector();
@@ -46,14 +46,14 @@ pub(super) async fn visit(
                 None => system_file(search, table, file).await?,
             };
             updates.extend(hits.updates.drain());
-            found.push(hits);
+            hits_by_file.push(hits);
         }
         let Some(request) = search.request else { continue };
         let store = &search.services.store;
         let copies = target.and_then(|(_, copies)| copies);
         let mut replaced = Vec::new();
         let mut described = Vec::new();
-        for (entry, hits) in group.iter().zip(found) {
+        for (entry, hits) in group.iter().zip(hits_by_file) {
             if hits.is_clean() && updates.is_empty() {
                 continue;
             }

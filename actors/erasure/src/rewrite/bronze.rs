@@ -65,7 +65,7 @@ pub(super) async fn visit(search: &mut Search, table: &Table, targets: &[Target]
         let fed = targets.iter().filter(|target| records.rebuilt.contains(&target.table.id));
         let required = fed.filter(|_| records.is_required);
         search
-            .found
+            .matches
             .required
             .extend(required.map(|target| format!("silver.{}", target.table.name)));
         if records.offsets.is_empty() && records.referring.is_empty() {
@@ -143,22 +143,22 @@ async fn scan(
                 }
             } else if hits[row] {
                 search.records.insert(address);
-                search.found.records.insert(address);
+                search.matches.records.insert(address);
                 records.offsets.insert(address.1);
             } else if let Some(role) = references[row] {
                 records.referring.insert(address.1);
                 if role == Role::Unknown {
-                    search.found.undecided.insert(format!("bronze.{}", table.name));
+                    search.matches.undecided.insert(format!("bronze.{}", table.name));
                 } else {
                     search.referring.insert(address);
                 }
             }
         }
         for batch in output.entities.iter().chain(&output.lists) {
-            let own = addresses(&batch.rows, "_address")?;
+            let row_addresses = addresses(&batch.rows, "_address")?;
             // A child table whose rows were too large to keep may have any of the records.
             let is_unknown = !output.portions.is_empty() && !records.referring.is_empty();
-            if is_unknown || own.iter().any(|(_, offset)| records.referring.contains(*offset)) {
+            if is_unknown || row_addresses.iter().any(|(_, offset)| records.referring.contains(*offset)) {
                 let fed = targets.iter().filter(|target| target.table.name == batch.table);
                 records.rebuilt.extend(fed.map(|target| target.table.id));
             }
@@ -208,7 +208,7 @@ fn collect_keys(
                     if is_only_key || search.matches(name, (rows, row), |c| target.is_mapped(c))? {
                         search.add_key(name, (rows, row), generation, true)?;
                     } else {
-                        search.found.shared.insert(name.clone());
+                        search.matches.shared.insert(name.clone());
                     }
                     if !search.owns_key(name, rows, row)? {
                         let children = targets.iter().filter(|t| t.parent.as_ref() == Some(name));

@@ -45,7 +45,7 @@ pub async fn find(
 ) -> Result<Found, Error> {
     let mut search = Search::new(services, tenant, subject, None);
     Box::pin(pass(&mut search)).await?;
-    Ok(search.found)
+    Ok(search.matches)
 }
 
 /// Waits until Silver has all of the tenant's committed records.
@@ -68,10 +68,10 @@ pub async fn erase(
     let mut search = Search::new(services, tenant, subject, Some(request));
     let mut cause = String::new();
     for _ in 0..MAX_PASSES {
-        search.found = Found::default();
+        search.matches = Found::default();
         match Box::pin(pass(&mut search)).await {
             Ok(()) => {
-                let Some((layer, name)) = search.found.tables.keys().next() else { return Ok(()) };
+                let Some((layer, name)) = search.matches.tables.keys().next() else { return Ok(()) };
                 cause = format!("{layer}.{name} keeps receiving the subject's rows");
                 search.origins.clear();
                 search.is_first_pass = false;

@@ -71,9 +71,9 @@ pub(super) async fn entity_file(
     table: &Table,
     (file, vector): (&DataFile, Option<&DeletionVectorRef>),
 ) -> Result<FileHits> {
-    let mut found = FileHits::default();
+    let mut file_hits = FileHits::default();
     if search.clean.contains(&file.id) {
-        return Ok(found);
+        return Ok(file_hits);
     }
     let schema = decode_schema(&target.table.name, &target.table.schema_ipc)?;
     let dead = files::deleted(&search.services.store, vector).await?;
@@ -88,11 +88,11 @@ pub(super) async fn entity_file(
         let batch = rename(&batch, &schema)?;
         let subject = Arc::clone(&search.subject);
         let name = target.table.name.clone();
-        let own = project(&batch, |column| target.is_own(column))?;
+        let subject_columns = project(&batch, |column| target.is_own(column))?;
         let all = project(&batch, |column| column != "_source_key")?;
         let columns = all.schema();
         let matched =
-            blocking(move || Ok((subject.rows(&name, &own)?, subject.references(&name, &all)?)));
+            blocking(move || Ok((subject.rows(&name, &subject_columns)?, subject.references(&name, &all)?)));
         let (mut hits, references) = matched.await?;
         let parents =
             target.parent.as_deref().map(|of| Parents::of(search, of, &batch)).transpose()?;
@@ -101,26 +101,26 @@ pub(super) async fn entity_file(
             // An element's record may be another version than that of its parent's row.
             let expired = parents.as_ref().filter(|_| search.bronze_file(address).is_none());
             hits[row] |= expired.is_some_and(|parents| parents.are_owned[row]);
-            found.has_fillers |=
+            file_hits.has_fillers |=
                 may_have_fillers && !seen.insert(address) && search.is_near(address);
             if hits[row] || search.records.contains(address) {
-                found.rows.insert(position);
+                file_hits.rows.insert(position);
             } else if let Some(reference) = references[row] {
-                found.references.insert(position);
+                file_hits.references.insert(position);
                 let column = columns.field(reference.column).name();
                 let is_undecided = reference.role == Role::Unknown
                     && target.is_own(column)
                     && !dead.contains(position)
                     && !search.referring.contains(address);
                 if is_undecided {
-                    search.found.undecided.insert(format!("silver.{}.{column}", target.table.name));
+                    search.matches.undecided.insert(format!("silver.{}.{column}", target.table.name));
                 }
             }
-            let is_referring = references[row].is_some_and(|own| own.role == Role::Reference);
+            let is_referring = references[row].is_some_and(|reference| reference.role == Role::Reference);
             if hits[row] && is_referring && target.key.len() > 1 && !dead.contains(position) {
                 let name = &target.table.name;
                 if search.subject.cell(name, "_source_key", key_of(&batch, row)?.1) {
-                    search.found.keyed.insert(format!("silver.{name}"));
+                    search.matches.keyed.insert(format!("silver.{name}"));
                 }
             }
             // A deleted row may be a filler, whose key and address belong to someone else.
@@ -140,22 +140,22 @@ pub(super) async fn entity_file(
                 }
                 _ => {}
             }
-            hits[row] = found.rows.contains(position);
+            hits[row] = file_hits.rows.contains(position);
             if let Some(parents) = parents.as_ref().filter(|of| hits[row] && of.are_owned[row]) {
                 let (scope, key) = key_of(&parents.keys, row)?;
                 let Table { tenant_id, subject, .. } = &target.table;
                 let head =
                     record_id(*tenant_id, subject, scope, &element_key(key, None), &mut Vec::new());
-                found.keys.extend([head, id_of(target, &batch, row)?]);
+                file_hits.keys.extend([head, id_of(target, &batch, row)?]);
                 search.entity_keys.insert((subject.clone(), key.to_owned()));
             } else if hits[row] && search.owns_key(&target.table.name, &batch, row)? {
-                found.keys.insert(id_of(target, &batch, row)?);
+                file_hits.keys.insert(id_of(target, &batch, row)?);
                 let key = key_of(&batch, row)?.1.to_owned();
                 search.entity_keys.insert((target.table.subject.clone(), key));
             }
             if hits[row] && table.buckets == 0 {
-                let single = update_of(&batch, row)?.filter(|of| !found.updates.remove(of));
-                found.updates.extend(single);
+                let single = update_of(&batch, row)?.filter(|of| !file_hits.updates.remove(of));
+                file_hits.updates.extend(single);
             }
         }
         if target.is_source && hits.contains(&true) {
@@ -164,11 +164,11 @@ pub(super) async fn entity_file(
         }
         if let Some(copies) = copies {
             let rows = conform(&batch, &schema)?;
-            found.copies.extend(copies.rows(&rows)?.into_iter().map(|row| first + row as u64));
+            file_hits.copies.extend(copies.rows(&rows)?.into_iter().map(|row| first + row as u64));
         }
         first += batch.num_rows() as u64;
     }
-    Ok(finish(search, table, file, found))
+    Ok(finish(search, table, file, file_hits))
 }
 
 /// The parents of a child table's rows.
@@ -182,15 +182,15 @@ struct Parents<'a> {
 
 impl<'a> Parents<'a> {
     fn of(search: &Search, table: &'a str, elements: &RecordBatch) -> Result<Self> {
-        let own = project(elements, |name| {
+        let key_columns = project(elements, |name| {
             matches!(name, "_key_scope" | "_source_key" | "_address_shard" | "_address_offset")
         })?;
         let names =
-            column::<StringArray>(&own, "_source_key")?.iter().map(|key| key.map(parent_key));
-        let mut columns = own.columns().to_vec();
-        columns[own.schema_ref().index_of("_source_key")?] =
+            column::<StringArray>(&key_columns, "_source_key")?.iter().map(|key| key.map(parent_key));
+        let mut columns = key_columns.columns().to_vec();
+        columns[key_columns.schema_ref().index_of("_source_key")?] =
             Arc::new(names.collect::<StringArray>());
-        let keys = RecordBatch::try_new(own.schema(), columns)?;
+        let keys = RecordBatch::try_new(key_columns.schema(), columns)?;
         Ok(Self { table, are_owned: search.subject.rows(table, &keys)?, keys })
     }
 
@@ -229,8 +229,8 @@ fn collect_key(
     {
         search.add_key(name, (rows, row), generation, is_match)?;
         // Rows are also matched without their lookup columns, which can hold a name.
-        let own = project(rows, |column| target.is_own(column))?;
-        search.add_key(name, (&own, row), generation, is_match)?;
+        let subject_columns = project(rows, |column| target.is_own(column))?;
+        search.add_key(name, (&subject_columns, row), generation, is_match)?;
     }
     Ok(())
 }
@@ -241,20 +241,20 @@ pub(super) async fn closed_file(
     table: &Table,
     file: &DataFile,
 ) -> Result<FileHits> {
-    let mut found = FileHits::default();
+    let mut file_hits = FileHits::default();
     if search.clean.contains(&file.id) {
-        return Ok(found);
+        return Ok(file_hits);
     }
     let mut position = 0;
     let mut batches = files::open(&search.services.store, file).await?.stream(None)?;
     while let Some(batch) = batches.try_next().await? {
         let subject = Arc::clone(&search.subject);
         for replacement in blocking(move || closed_rows::replacements(&subject, &batch)).await? {
-            found.references.extend(replacement.map(|_| position));
+            file_hits.references.extend(replacement.map(|_| position));
             position += 1;
         }
     }
-    Ok(finish(search, table, file, found))
+    Ok(finish(search, table, file, file_hits))
 }
 
 /// Scans a file of quality results or dead letters.
@@ -263,10 +263,10 @@ pub(super) async fn system_file(
     table: &Table,
     file: &DataFile,
 ) -> Result<FileHits> {
-    let mut found = FileHits::default();
+    let mut file_hits = FileHits::default();
     let mut first = 0;
     if search.clean.contains(&file.id) {
-        return Ok(found);
+        return Ok(file_hits);
     }
     let is_quality = table.name == "data_quality_results";
     let columns = ["address_shard", "address_offset", "entity", "source_key", "payload", "detail"];
@@ -286,14 +286,14 @@ pub(super) async fn system_file(
                 }
             };
             if is_hit {
-                found.rows.insert(first + row as u64);
+                file_hits.rows.insert(first + row as u64);
             } else if has_quotes && cleared.slice(row, 1) != texts.slice(row, 1) {
-                found.references.insert(first + row as u64);
+                file_hits.references.insert(first + row as u64);
             }
         }
         first += batch.num_rows() as u64;
     }
-    Ok(finish(search, table, file, found))
+    Ok(finish(search, table, file, file_hits))
 }
 
 fn has_text(subject: &Subject, rows: &RecordBatch) -> Result<bool> {
@@ -316,10 +316,10 @@ fn is_expired_version(
         && offset < search.services.catalog.view().first_retained(ShardId(shard))?)
 }
 
-fn finish(search: &mut Search, table: &Table, file: &DataFile, found: FileHits) -> FileHits {
-    search.count(table, file, found.count(), (&found.references - &found.copies).len());
-    if found.is_clean() {
+fn finish(search: &mut Search, table: &Table, file: &DataFile, file_hits: FileHits) -> FileHits {
+    search.count(table, file, file_hits.count(), (&file_hits.references - &file_hits.copies).len());
+    if file_hits.is_clean() {
         search.clean.insert(file.id);
     }
-    found
+    file_hits
 }

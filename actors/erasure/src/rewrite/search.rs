@@ -83,7 +83,7 @@ impl Found {
     pub fn overlaps(&self, other: &Self) -> bool {
         self.keys.keys().any(|key| other.keys.contains_key(key))
             || self.records.0.iter().any(|(shard, offsets)| {
-                other.records.0.get(shard).is_some_and(|theirs| !offsets.is_disjoint(theirs))
+                other.records.0.get(shard).is_some_and(|other_offsets| !offsets.is_disjoint(other_offsets))
             })
     }
 }
@@ -139,7 +139,7 @@ pub(super) struct Search {
     pub subject: Arc<Subject>,
     /// The erasure request, or `None` if the search changes nothing.
     pub request: Option<u32>,
-    pub found: Found,
+    pub matches: Found,
     pub former: Former,
     generations: Generations,
     /// The subject's records in Bronze and all stubs. Stubs let an interrupted erasure continue.
@@ -178,7 +178,7 @@ impl Search {
             tenant,
             subject: Arc::clone(subject),
             request,
-            found: Found::default(),
+            matches: Found::default(),
             former: Former::default(),
             generations: Generations::new(&services.catalog, tenant),
             records: Addresses::default(),
@@ -197,10 +197,10 @@ impl Search {
 
     /// Counts a scanned file and its hits.
     pub fn count(&mut self, table: &Table, file: &DataFile, rows: u64, cleared: u64) {
-        self.found.files_scanned += 1;
-        self.found.rows_scanned += file.rows;
+        self.matches.files_scanned += 1;
+        self.matches.rows_scanned += file.rows;
         if rows + cleared > 0 {
-            let hits = self.found.tables.entry((table.layer, table.name.clone())).or_default();
+            let hits = self.matches.tables.entry((table.layer, table.name.clone())).or_default();
             hits.rows += rows;
             hits.cleared += cleared;
             hits.files += 1;
@@ -221,9 +221,9 @@ impl Search {
     ) -> Result<()> {
         let (scope, key) = key_of(rows, row)?;
         let key = RowKey { table: table.into(), scope: scope.into(), key: key.into(), generation };
-        let known = self.found.keys.entry(key).or_default();
+        let identities = self.matches.keys.entry(key).or_default();
         if is_match {
-            known.insert(Identity::of(rows, row, &|column, value| {
+            identities.insert(Identity::of(rows, row, &|column, value| {
                 self.subject.cell(table, column, value)
             })?);
         }

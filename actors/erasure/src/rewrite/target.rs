@@ -81,10 +81,10 @@ impl Target {
             });
         }
         for at in 0..targets.len() {
-            let own = &targets[at];
+            let target = &targets[at];
             targets[at].is_shared = targets.iter().any(|other| {
-                other.key != own.key
-                    && other.table.streams.iter().any(|stream| own.table.streams.contains(stream))
+                other.key != target.key
+                    && other.table.streams.iter().any(|stream| target.table.streams.contains(stream))
             });
         }
         Ok(targets)

@@ -49,13 +49,13 @@ pub(super) async fn expire(pass: &Pass, table: &Table, before: i64, removes: boo
     let mut due = Due::default();
     let mut days = Vec::new();
     'builds: for (_, build) in builds {
-        let own: Vec<&DataFile> = build.files.iter().filter_map(|id| files.get(id)).collect();
-        for file in &own {
+        let build_files: Vec<&DataFile> = build.files.iter().filter_map(|id| files.get(id)).collect();
+        for file in &build_files {
             if due.spares(pass, table, file).await? {
                 continue 'builds;
             }
         }
-        for file in own {
+        for file in build_files {
             due.add(file, file.rows);
         }
         due.rows += build.rows;

@@ -58,14 +58,14 @@ impl Pass {
         let letters = dead_letters.open_letters(self.tenant).await?;
         let mapped = mapped_streams(&self.services, self.tenant)?;
         let view = self.services.catalog.view();
-        let held = held_streams(&view, self.tenant)?;
+        let streams_on_hold = held_streams(&view, self.tenant)?;
         let mut first = HashMap::new();
         let mut streams = Vec::new();
         for (_, id) in view.scan::<SourceShards>(&self.tenant)? {
             let Some(shard) = view.get::<Shards>(&id)? else { continue };
             streams.push((id, shard.stream.clone()));
             let causes = [
-                held.contains(&shard.stream).then_some((0, HELD)),
+                streams_on_hold.contains(&shard.stream).then_some((0, HELD)),
                 letters.first.get(&id).map(|offset| (*offset, REJECTED)),
                 first_unmapped(&view, &shard, &mapped)?.map(|offset| (offset, UNMAPPED)),
             ];
@@ -90,18 +90,18 @@ impl Pass {
 /// Returns the streams of the tables that have a held file. The answer can give such a table another
 /// key, which takes all of its records.
 fn held_streams(view: &View<'_>, tenant: TenantId) -> Result<BTreeSet<String>> {
-    let mut held = BTreeSet::new();
+    let mut streams_on_hold = BTreeSet::new();
     for ((_, _, stream, _), shard) in view.scan::<SourceShards>(&tenant)? {
         let retained = view.first_retained(shard)?;
         let deliveries = view.scan::<Deliveries>(&shard)?;
         let pending = deliveries.iter().filter(|(_, delivery)| delivery.is_pending());
         let mut ranges = pending.flat_map(|(_, delivery)| delivery.offsets.ranges());
-        held.extend(ranges.any(|range| range.end > retained).then_some(stream));
+        streams_on_hold.extend(ranges.any(|range| range.end > retained).then_some(stream));
     }
     let mut tables = view.tables(tenant)?;
-    tables.retain(|table| table.streams.iter().any(|stream| held.contains(stream)));
-    held.extend(tables.into_iter().flat_map(|table| table.streams));
-    Ok(held)
+    tables.retain(|table| table.streams.iter().any(|stream| streams_on_hold.contains(stream)));
+    streams_on_hold.extend(tables.into_iter().flat_map(|table| table.streams));
+    Ok(streams_on_hold)
 }
 
 /// Records that a table once consumed have reached Silver, even if that table is gone.

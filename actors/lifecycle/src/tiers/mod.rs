@@ -145,5 +145,5 @@ pub async fn run(pass: &Pass) -> Result<(u64, u64)> {
 async fn change(client: &Classes, placement: &Placement) -> Result<Option<StorageClass>> {
     let from = [Standard.as_str(), placement.current.as_str()];
     let class = client.change(&placement.file.path, &from, placement.target.as_str()).await?;
-    Ok([StandardIa, GlacierIr].into_iter().find(|known| known.as_str() == class))
+    Ok([StandardIa, GlacierIr].into_iter().find(|tier| tier.as_str() == class))
 }

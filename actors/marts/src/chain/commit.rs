@@ -110,20 +110,20 @@ impl<'a> Results<'a> {
         if together.as_ref().is_some_and(Result::is_ok) {
             crash::point("gold.commit.after");
         }
-        for (Done { at, begun, mut prepared }, known) in chain {
-            let mut own = prepared.commit.build.clone();
+        for (Done { at, begun, mut prepared }, known_rows) in chain {
+            let mut build = prepared.commit.build.clone();
             let outcome = match together.clone() {
-                Some(committed) => committed.map(|()| Outcome::Built(Built::of(&own))),
-                None if !self.resolve(round, at, &mut own) => Ok(Outcome::Skipped),
+                Some(committed) => committed.map(|()| Outcome::Built(Built::of(&build))),
+                None if !self.resolve(round, at, &mut build) => Ok(Outcome::Skipped),
                 None => {
-                    prepared.commit.build = own.clone();
+                    prepared.commit.build = build.clone();
                     self.propose_alone(round, at, prepared).await
                 }
             };
             let node = &mut round.nodes[at];
             node.read_output(&self.services.catalog.view(), round.tenant)?;
             let is_own = |last: &GoldBuild| {
-                (last.date, last.snapshot, &last.files) == (own.date, own.snapshot, &own.files)
+                (last.date, last.snapshot, &last.files) == (build.date, build.snapshot, &build.files)
             };
             if !matches!(outcome, Ok(Outcome::Built(_))) || !node.last.as_ref().is_some_and(is_own)
             {
@@ -132,7 +132,7 @@ impl<'a> Results<'a> {
             }
             if let Ok(Outcome::Built(built)) = &outcome {
                 self.busy.send_modify(|names| names.retain(|name| *name != node.name()));
-                if built.rows > known {
+                if built.rows > known_rows {
                     report_violations(self.services, round, at, built.rows).await;
                 }
             }

@@ -216,7 +216,7 @@ impl Round {
         self.nodes.sort_by_cached_key(|node| {
             let pack = &node.pack.pack;
             let mart = &node.mart;
-            let position = pack.marts().iter().position(|own| own.is(mart.layer, &mart.name));
+            let position = pack.marts().iter().position(|defined| defined.is(mart.layer, &mart.name));
             let depth = node.shape.as_ref().map_or(0, |shape| shape.depth);
             (depth, mart.by.is_empty(), pack.name().to_owned(), position)
         });
@@ -286,7 +286,7 @@ impl Round {
             exact[at] = exact[at]
                 && node.shape.as_deref().is_ok_and(is_fixed)
                 && node.last.as_ref().is_some_and(|last| last.built_at <= instant)
-                && node.output.as_ref().is_none_or(|own| own.looked_up <= session.version())
+                && node.output.as_ref().is_none_or(|output| output.looked_up <= session.version())
                 && node.upstream.iter().all(|i| exact[*i]);
         }
         let nodes = self.nodes.iter().zip(exact).filter(|(_, is_exact)| *is_exact);
@@ -295,15 +295,15 @@ impl Round {
 
     /// Returns the marts that a mart reads directly or indirectly.
     pub fn ancestors(&self, at: usize) -> Vec<usize> {
-        let mut found = self.nodes[at].upstream.clone();
+        let mut ancestors = self.nodes[at].upstream.clone();
         for i in (0..at).rev() {
-            if found.contains(&i) {
-                found.extend(&self.nodes[i].upstream);
-                found.sort_unstable();
-                found.dedup();
+            if ancestors.contains(&i) {
+                ancestors.extend(&self.nodes[i].upstream);
+                ancestors.sort_unstable();
+                ancestors.dedup();
             }
         }
-        found
+        ancestors
     }
 
     /// Adds the short builds that would follow those of the stale among `marts`, so that a build on
@@ -324,7 +324,7 @@ impl Round {
                 && cost.is_none_or(|cost| cost.full_us <= schedule::SHORT)
         };
         loop {
-            let known = all.len();
+            let previous_count = all.len();
             for (at, node) in self.nodes.iter().enumerate() {
                 if node.upstream.iter().any(|i| !current[*i] && all.contains(i)) {
                     let mut added = self.ancestors(at);
@@ -336,7 +336,7 @@ impl Round {
                     }
                 }
             }
-            if all.len() == known {
+            if all.len() == previous_count {
                 all.sort_unstable();
                 return all;
             }

@@ -30,12 +30,12 @@ impl Round {
         // A repeatable mart depends on other packs only through an input that its builds record.
         let is_unchecked = mode == Mode::Auto && shape.uses_definitions && !shape.is_repeatable;
         let inputs = self.inputs(at);
-        let mut known = KnownInputs { has_date: shape.is_dated, ..KnownInputs::default() };
+        let mut known_inputs = KnownInputs { has_date: shape.is_dated, ..KnownInputs::default() };
         if let Some(last) = &node.last {
-            known.are_unchanged = shape.is_repeatable
+            known_inputs.are_unchanged = shape.is_repeatable
                 && last.refresh.is_some()
                 && self.are_unchanged(at, last, &inputs);
-            known.has_moved_day =
+            known_inputs.has_moved_day =
                 node.upstream.iter().any(|i| has_moved_day(&self.nodes[*i], last));
         }
         let builds: Vec<_> = self.nodes.iter().map(|node| node.last.as_ref()).collect();
@@ -46,7 +46,7 @@ impl Round {
             now: self.now,
             snapshot: self.snapshot,
             inputs,
-            inputs_known: known,
+            inputs_known: known_inputs,
             staged,
             mode: if is_unchecked { Mode::Unchecked } else { mode },
             is_repeatable: shape.is_repeatable,

@@ -229,8 +229,8 @@ fn has_slow_mart(session: &QuerySession, passport: &Passport) -> Result<bool, Er
         let through = read.build.iter().flat_map(|build| &build.through);
         let upstream = through.filter_map(|name| name.strip_prefix("gold."));
         for name in upstream.chain([stored_table(read.layer, &read.table)]) {
-            let found = session.mart(Layer::Gold, name)?;
-            if found.is_some_and(|(_, mart)| mart.debounce > MAX_DEBOUNCE) {
+            let definition = session.mart(Layer::Gold, name)?;
+            if definition.is_some_and(|(_, mart)| mart.debounce > MAX_DEBOUNCE) {
                 return Ok(true);
             }
         }

@@ -16,11 +16,11 @@ pub(super) async fn require(
     session: &QuerySession,
     definitions: &Definitions,
     month: &str,
-    found: &BTreeMap<String, Figure>,
+    figures: &BTreeMap<String, Figure>,
 ) -> Result<(), Error> {
     let needs_rates =
-        |name: &&String| definitions.metric(name).is_ok_and(|(_, own)| own.lacks_rate.is_some());
-    let nulls = found.iter().filter(|(_, figure)| figure.value.is_none()).map(|(name, _)| name);
+        |name: &&String| definitions.metric(name).is_ok_and(|(_, metric)| metric.lacks_rate.is_some());
+    let nulls = figures.iter().filter(|(_, figure)| figure.value.is_none()).map(|(name, _)| name);
     let mut question = Question::of(nulls.filter(needs_rates));
     if question.metrics.is_empty() {
         return Ok(());
@@ -28,9 +28,9 @@ pub(super) async fn require(
     question.conditions.push(figures::condition(month));
     let ask = question.bind_to(definitions)?;
     let lacking = omissions::find(session, &ask).await?;
-    let unknown = Vec::from_iter(lacking.list.iter().filter(|own| own.is_unknown()));
+    let unknown = Vec::from_iter(lacking.list.iter().filter(|omission| omission.is_unknown()));
     let Some(first) = unknown.first() else { return Ok(()) };
-    let currencies = BTreeSet::from_iter(unknown.iter().flat_map(|own| own.currencies()));
+    let currencies = BTreeSet::from_iter(unknown.iter().flat_map(|omission| omission.currencies()));
     let metric = format!("{}.{}", ask.outline.model, first.metric);
     if currencies.is_empty() {
         return Err(invalid(format!(

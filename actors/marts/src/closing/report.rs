@@ -61,7 +61,7 @@ pub(super) async fn report(
         };
         let is_pending = !is_explained || period.is_none();
         // Such a null can be an unknown total, which is not zero.
-        let needs_rates = definitions.metric(name).is_ok_and(|(_, own)| own.lacks_rate.is_some());
+        let needs_rates = definitions.metric(name).is_ok_and(|(_, metric)| metric.lacks_rate.is_some());
         let amount = difference(closed, current).filter(|_| current.is_some() || !needs_rates);
         let amount = amount.map(|d| format!(" by {}", signed(&d)));
         let cause = if why.is_empty() { String::new() } else { format!(" ({why})") };
@@ -167,11 +167,11 @@ fn by_cause(part: &PartChange) -> String {
     }
     let rest = (part.remaining > 0).then_some(("smaller changes", &part.remainder));
     let all = amounts.iter().map(|(cause, amount)| (cause.name(), amount)).chain(rest);
-    let each = all.map(|(cause, amount)| match part.additive {
+    let phrases = all.map(|(cause, amount)| match part.additive {
         true => format!("{cause} {}", signed(amount)),
         false => cause.to_owned(),
     });
-    each.collect::<Vec<_>>().join(", ")
+    phrases.collect::<Vec<_>>().join(", ")
 }
 
 fn signed(amount: &BigDecimal) -> String {

@@ -76,9 +76,9 @@ fn fit(points: &[Vec<f32>], mut centres: Centres, seed: u64) -> Fit {
     fill(points, &mut centres, seed);
     let mut fit = Fit { centres, groups: Vec::new(), loss: 0.0 };
     for _ in 0..ROUNDS {
-        let found: Vec<_> = points.iter().map(|point| nearest(&fit.centres, point)).collect();
-        let groups: Vec<_> = found.iter().map(|found| found.map(|(group, _)| group)).collect();
-        fit.loss = found.iter().flatten().map(|(_, cosine)| distance(*cosine)).sum();
+        let assignments: Vec<_> = points.iter().map(|point| nearest(&fit.centres, point)).collect();
+        let groups: Vec<_> = assignments.iter().map(|assignment| assignment.map(|(group, _)| group)).collect();
+        fit.loss = assignments.iter().flatten().map(|(_, cosine)| distance(*cosine)).sum();
         if groups == fit.groups {
             break;
         }
@@ -136,15 +136,15 @@ mod tests {
         // The first axis was split, and the two others shared a group.
         let group =
             |n: usize| if n.is_multiple_of(3) { usize::from((n as f32).sin() > 0.0) } else { 2 };
-        let found = groups(&(0..30).map(|n| Some(group(n))).collect::<Vec<_>>(), 3, 0.2);
-        assert_eq!(found, found[..3].repeat(10));
-        assert!(found[0] < 2 && found[1] != found[2] && found[1..3].contains(&2), "{found:?}");
+        let labels = groups(&(0..30).map(|n| Some(group(n))).collect::<Vec<_>>(), 3, 0.2);
+        assert_eq!(labels, labels[..3].repeat(10));
+        assert!(labels[0] < 2 && labels[1] != labels[2] && labels[1..3].contains(&2), "{labels:?}");
     }
 
     #[test]
     fn identical_points_stay_in_one_cluster() {
-        let found = groups(&[], 8, 0.0);
-        assert_eq!(found, found[..3].repeat(10));
-        assert!(found.iter().all(|group| *group < 3), "{found:?}");
+        let labels = groups(&[], 8, 0.0);
+        assert_eq!(labels, labels[..3].repeat(10));
+        assert!(labels.iter().all(|group| *group < 3), "{labels:?}");
     }
 }

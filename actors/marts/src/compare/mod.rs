@@ -162,8 +162,8 @@ async fn require_rates(session: &QuerySession, ask: &Bound, period: &str) -> Res
     let mut ask = ask.clone();
     ask.question.by.clear();
     ask.question.conditions.push(period.to_owned());
-    let found = omissions::find(session, &ask).await?;
-    match found.list.iter().find(|omission| omission.is_unknown()) {
+    let omitted = omissions::find(session, &ask).await?;
+    match omitted.list.iter().find(|omission| omission.is_unknown()) {
         Some(omission) => Err(invalid(format!("for {period}, {omission}"))
             .advise("; add the rates with `{}`, or filter out those amounts", [Step::AddRates])),
         None => Ok(()),
@@ -228,12 +228,12 @@ fn with_parts(
 ) -> (Arc<Definitions>, Vec<String>) {
     let mut extended = definitions.clone();
     let mut names = vec![metric.name.clone(), format!("{}{MISSING}", metric.name)];
-    for own in extended.models.iter_mut().filter(|own| own.name == model.name) {
+    for extended_model in extended.models.iter_mut().filter(|defined| defined.name == model.name) {
         for (at, part) in parts.iter().enumerate() {
             let name = format!("part__{at}");
             let formula = Formula::Part(Part::clone(part));
             names.push(name.clone());
-            Arc::make_mut(own).metrics.push(Metric {
+            Arc::make_mut(extended_model).metrics.push(Metric {
                 name,
                 formula,
                 timing: part.timing,

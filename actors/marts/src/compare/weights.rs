@@ -49,7 +49,7 @@ pub(super) fn weigh(
             Some(Weighted { values: [text.parse().ok()?, text.parse().ok()?], weights })
         }
         Formula::Part(part) => {
-            let at = parts.iter().position(|known| *known == part)?;
+            let at = parts.iter().position(|listed_part| *listed_part == part)?;
             weights[at] = BigDecimal::one();
             Some(Weighted { values: totals.each_ref().map(|of| of[at].clone()), weights })
         }

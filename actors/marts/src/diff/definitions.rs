@@ -88,11 +88,11 @@ fn judge_index(old: &SearchIndex, new: &SearchIndex) -> Verdict {
 fn of_pack(old: Option<&Pack>, new: &Pack) -> Vec<DefinitionChange> {
     let both = [old, Some(new)];
     let marts = both.map(|pack| {
-        pack.into_iter().flat_map(Pack::marts).map(|own| (own.name.clone(), own)).collect()
+        pack.into_iter().flat_map(Pack::marts).map(|mart| (mart.name.clone(), mart)).collect()
     });
     let mut all = compare(kind_of_marts(new), marts, |old, new| judge_mart(old, new));
     let indexes = both.map(|pack| {
-        pack.into_iter().flat_map(Pack::search).map(|own| (own.name.clone(), own)).collect()
+        pack.into_iter().flat_map(Pack::search).map(|index| (index.name.clone(), index)).collect()
     });
     all.extend(compare("index", indexes, |old, new| judge_index(old, new)));
     let Some(old) = old else { return all };
@@ -177,9 +177,9 @@ pub async fn definitions(
         }
     }
     let redefines_metrics = metrics.iter().any(|metric| metric.outcome == Outcome::Change);
-    let own = redefined(&all);
+    let redefined_marts = redefined(&all);
     for (pack, mart) in before.marts()? {
-        if own.contains(&mart.name) || !before.is_required(&pack, &mart)? {
+        if redefined_marts.contains(&mart.name) || !before.is_required(&pack, &mart)? {
             continue;
         }
         let reads_metrics = redefines_metrics

@@ -102,7 +102,7 @@ impl Job<'_> {
         let rows = planned(tenant, rows, hash, live.map(|l| &l.table));
         let changes = planned(tenant, changes, hash, live.map(|l| &l.changes.table));
         let lookups = self.after.lookups(store, &self.pinned, entity, settled);
-        let made = context(services, store, entity, (&rows, &changes), lookups)?;
+        let new_context = context(services, store, entity, (&rows, &changes), lookups)?;
         let before = match (live, old) {
             (Some(live), Some((_, old))) if !is_live => {
                 let lookups = self.before.lookups(store, &self.pinned, old, true);
@@ -118,7 +118,7 @@ impl Job<'_> {
         };
         let packs =
             std::iter::once(&versions.new).chain(old.map(|(pack, _)| pack)).cloned().collect();
-        let after = Rebuild::new(made.clone());
+        let after = Rebuild::new(new_context.clone());
         let mut trial = TrialBuild {
             entity: entity.name(),
             packs,
@@ -139,10 +139,10 @@ impl Job<'_> {
             _ => (BucketState::default(), Vec::new()),
         };
         let sides =
-            (Side { context: &made, state: &old_state }, Side { context: &made, state: &state });
+            (Side { context: &new_context, state: &old_state }, Side { context: &new_context, state: &state });
         let mut samples = Samples::default();
         let (differences, files) =
-            write_differences(sides.0, sides.1, &made, &mut |old, new| samples.meet(old, new))
+            write_differences(sides.0, sides.1, &new_context, &mut |old, new| samples.meet(old, new))
                 .await?;
         let diff = EntityDiff {
             entity: entity.name().to_owned(),
@@ -205,8 +205,8 @@ impl TrialBuild<'_> {
     ) -> Result<(), WorkError> {
         // Replayed dead letters are merged again, but were already counted when first read.
         let is_read = matches!(commit.source, BronzeSource::Read { .. });
-        let mut ours = Vec::new();
-        let mut theirs = Vec::new();
+        let mut new_batches = Vec::new();
+        let mut old_batches = Vec::new();
         let entity = self.entity;
         let judged = &mut self.judged;
         let records = &mut self.records;
@@ -219,13 +219,13 @@ impl TrialBuild<'_> {
                 judged.compare(entity, old.as_ref(), &new);
                 *records += new.counts.read;
             }
-            ours.extend(batches(entity, new));
-            theirs.extend(old.filter(|_| keeps).into_iter().flat_map(|old| batches(entity, old)));
+            new_batches.extend(batches(entity, new));
+            old_batches.extend(old.filter(|_| keeps).into_iter().flat_map(|old| batches(entity, old)));
         };
         revalidate(job.services, commit, &window.offsets(commit), &self.packs, take).await?;
-        self.after.apply(commit.seq, ours).await?;
+        self.after.apply(commit.seq, new_batches).await?;
         if let Some(before) = &mut self.before {
-            before.apply(commit.seq, theirs).await?;
+            before.apply(commit.seq, old_batches).await?;
         }
         Ok(())
     }

@@ -99,7 +99,7 @@ impl Job<'_> {
         changed.extend(moved.iter().map(|name| (*name).to_owned()));
         let pinned = before.packs()?;
         let mut out = Vec::new();
-        for candidate in proposal.packs.iter().map(|own| &own.pack) {
+        for candidate in proposal.packs.iter().map(|proposed| &proposed.pack) {
             let pinned = pinned.iter().find(|old| old.pack.name() == candidate.pack.name());
             let [old, new] = [pinned, Some(candidate)].map(comparable_marts);
             for name in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
@@ -132,7 +132,7 @@ impl Job<'_> {
 
 /// Clustering depends on the previous build, which a trial run does not have.
 fn comparable_marts(pack: Option<&Arc<LoadedPack>>) -> BTreeMap<String, Mart> {
-    let marts = pack.into_iter().flat_map(|own| own.pack.marts());
+    let marts = pack.into_iter().flat_map(|loaded| loaded.pack.marts());
     marts.filter(|m| m.clustering.is_none()).map(|m| (m.name.clone(), m.clone())).collect()
 }
 

@@ -119,7 +119,7 @@ async fn compare(
     progress_tx: &watch::Sender<Progress>,
 ) -> Result<Report, WorkError> {
     let Proposal { tenant, packs, .. } = &ask.proposal;
-    let all = Vec::from_iter(packs.iter().flat_map(|own| own.pack.pack.entities()));
+    let all = Vec::from_iter(packs.iter().flat_map(|proposed| proposed.pack.pack.entities()));
     let pinned = Pinned::now(services, *tenant, &all).await?;
     let before = Tables::default();
     let after = Tables::default();
@@ -139,21 +139,21 @@ async fn compare(
         let (specs, _) = candidate.tables.as_chunks::<2>();
         let mut all: Vec<_> = entities.iter().zip(plans).zip(specs).enumerate().collect();
         all.sort_by_key(|(_, ((entity, _), _))| depth(entities, entity));
-        let mut found = Vec::new();
+        let mut diffs = Vec::new();
         for (place, ((entity, plan), specs)) in all {
             if !plan.refused().is_empty() {
-                found.push((place, EntityDiff::refused(entity, plan)));
+                diffs.push((place, EntityDiff::refused(entity, plan)));
             } else if !plan.is_unchanged() || has_lookup_into(entity, &moved) {
                 let specs = (&specs[0], &specs[1]);
                 let diff = Box::pin(job.entity(&versions, entity, plan, specs)).await?;
                 if diff.differences != Default::default() {
                     moved.insert(entity.table());
                 }
-                found.push((place, diff));
+                diffs.push((place, diff));
             }
         }
-        found.sort_by_key(|(place, _)| *place);
-        report.entities.extend(found.into_iter().map(|(_, diff)| diff));
+        diffs.sort_by_key(|(place, _)| *place);
+        report.entities.extend(diffs.into_iter().map(|(_, diff)| diff));
     }
     (report.marts, report.metrics) = Box::pin(job.marts(options, &moved)).await?;
     Ok(report)

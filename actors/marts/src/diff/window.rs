@@ -92,13 +92,13 @@ impl Window {
         if from > self.upto {
             return Ok(None);
         }
-        let found = services.catalog.view().between::<BronzeCommits>(&from, &self.upto, PAGE)?;
-        let next = found.last().filter(|_| found.len() == PAGE).map_or(self.upto, |(seq, _)| *seq);
-        let ours = found
+        let commits = services.catalog.view().between::<BronzeCommits>(&from, &self.upto, PAGE)?;
+        let next = commits.last().filter(|_| commits.len() == PAGE).map_or(self.upto, |(seq, _)| *seq);
+        let stream_commits = commits
             .into_iter()
             .map(|(_, c)| c)
             .filter(|c| c.tenant_id == self.tenant && self.streams.contains(&c.stream));
-        Ok(Some((ours.collect(), next)))
+        Ok(Some((stream_commits.collect(), next)))
     }
 
     /// Returns a commit's records within the window as (first, count) ranges.
@@ -126,6 +126,6 @@ fn before(
     shard: ShardId,
     offset: u64,
 ) -> Result<Option<(CommitSeq, ShardId, u64)>, WorkError> {
-    let found = services.catalog.view().previous::<Offsets>(&shard, &(shard, offset))?;
-    Ok(found.map(|((_, first), seq)| (seq, shard, first)))
+    let entry = services.catalog.view().previous::<Offsets>(&shard, &(shard, offset))?;
+    Ok(entry.map(|((_, first), seq)| (seq, shard, first)))
 }

@@ -56,10 +56,10 @@ pub async fn drift(
     let mut out = Vec::new();
     for record in pinned {
         let pack = services.packs.pack(&services.catalog, &record.hash)?;
-        for found in
+        for root_entity in
             pack.roots().filter(|e| entity.is_none_or(|name| name == e.name() || name == e.table()))
         {
-            out.push(of_entity(services, engine, tenant, &pack, found, limit).await?);
+            out.push(of_entity(services, engine, tenant, &pack, root_entity, limit).await?);
         }
     }
     Ok(out)

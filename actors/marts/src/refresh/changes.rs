@@ -130,20 +130,20 @@ impl<'a> ChangedRows<'a> {
         let mut sums = HashMap::<u128, i64>::new();
         let mut hashed = Vec::new();
         for (batch, signs) in &self.batches {
-            let own = match batch.num_columns() {
+            let batch_hashes = match batch.num_columns() {
                 0 => vec![0; batch.num_rows()],
                 _ => hashes(batch.columns())?,
             };
-            for (hash, sign) in own.iter().zip(signs) {
+            for (hash, sign) in batch_hashes.iter().zip(signs) {
                 *sums.entry(*hash).or_default() +=
                     i64::from(if has_all_columns { *sign } else { sign.abs() });
             }
-            hashed.push(own);
+            hashed.push(batch_hashes);
         }
         let mut rows = Vec::new();
-        for ((batch, _), own) in self.batches.iter().zip(hashed) {
+        for ((batch, _), batch_hashes) in self.batches.iter().zip(hashed) {
             let is_changed = |hash: &u128| Some(sums.remove(hash).is_some_and(|sum| sum != 0));
-            let changed: BooleanArray = own.iter().map(is_changed).collect();
+            let changed: BooleanArray = batch_hashes.iter().map(is_changed).collect();
             if changed.true_count() > 0 {
                 rows.push(filter_record_batch(batch, &changed)?);
             }

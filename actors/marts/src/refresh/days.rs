@@ -35,10 +35,10 @@ pub(crate) fn keeps_rows(commit: &CommitGold, last: &Stored) -> bool {
 pub(crate) fn files_of(commit: &CommitGold, last: &Stored) -> Vec<SilverFile> {
     let kept = last.files.iter().filter(|old| commit.build.files.contains(&old.file.id)).cloned();
     let added = commit.files.iter().map(|file| SilverFile { file: file.clone(), vector: None });
-    let with_vector = |mut own: SilverFile| {
-        let vector = commit.vectors.iter().find(|vector| vector.data_file == own.file.id);
-        own.vector = vector.cloned().or(own.vector);
-        own
+    let with_vector = |mut silver_file: SilverFile| {
+        let vector = commit.vectors.iter().find(|vector| vector.data_file == silver_file.file.id);
+        silver_file.vector = vector.cloned().or(silver_file.vector);
+        silver_file
     };
     kept.chain(added).map(with_vector).collect()
 }
@@ -90,7 +90,7 @@ pub async fn detach(services: &Services, tenant: TenantId) -> Result<(), Error> 
             let Some((_, build)) = shared else { continue };
             (build, view.table_snapshot(&table, None)?.files)
         };
-        files.retain(|own| build.files.contains(&own.file.id));
+        files.retain(|silver_file| build.files.contains(&silver_file.file.id));
         let file = Some(copy(services, &table, &build, &files).await?);
         let day = Box::new(ReplaceDay { table: table.id, build, file, evidence: None });
         let command = Command::Marts(MartCommand::DetachDay(tenant, day));

@@ -52,18 +52,18 @@ impl<'a> Replaced<'a> {
         let mut replaced = Self::all(job, last).await?;
         for at in 0..replaced.parts.len() {
             let part = Part::whole(&replaced.parts[at].file);
-            let mut found = RoaringTreemap::new();
+            let mut matching_rows = RoaringTreemap::new();
             if keys.count() > 0 && keys.may_be_in(&part.file, columns) {
                 let mut rows = part.read(&job.services.caching_store, Some(columns)).await?;
                 let mut first = 0;
                 while let Some(batch) = rows.try_next().await? {
                     let has_key = keys.contains(select(&batch, columns)?.columns())?;
-                    found.extend(has_key.values().set_indices().map(|row| first + row as u64));
+                    matching_rows.extend(has_key.values().set_indices().map(|row| first + row as u64));
                     first += batch.num_rows() as u64;
                     tokio::task::yield_now().await;
                 }
             }
-            replaced.rows[at] &= found;
+            replaced.rows[at] &= matching_rows;
         }
         Ok(replaced)
     }
@@ -85,8 +85,8 @@ impl<'a> Replaced<'a> {
             let mut batches = rows_at(&job.services.caching_store, file, rows, None).await?;
             let mut rows = rows.iter();
             while let Some(batch) = batches.try_next().await? {
-                let own = row_hashes(&columns, &conform(&batch, &columns.schema)?)?;
-                for (hash, row) in own.into_iter().zip(rows.by_ref()) {
+                let batch_hashes = row_hashes(&columns, &conform(&batch, &columns.schema)?)?;
+                for (hash, row) in batch_hashes.into_iter().zip(rows.by_ref()) {
                     if let Some(equal) =
                         first.insert(hash, Position { part: part as u32, row: row as u32 })
                     {

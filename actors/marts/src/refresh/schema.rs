@@ -33,7 +33,7 @@ pub(crate) fn columns(mart: &Mart, query: &SchemaRef) -> Result<Schema, Error> {
     for field in query.fields() {
         // `SELECT *` from a Silver table includes `_extra`.
         let is_system = match mart.is_in_project {
-            true => gold_columns().iter().any(|own| own.name() == field.name()),
+            true => gold_columns().iter().any(|system_column| system_column.name() == field.name()),
             false => field.name().starts_with('_') && field.name() != "_extra",
         };
         if is_system || field.name() == "as_of_date" && !has_own_day {
@@ -109,10 +109,10 @@ pub(super) fn with_sql_types(
     let typed = |field: &Arc<Field>| {
         let had = before.as_ref().and_then(|before| before.field_with_name(field.name()).ok());
         let had = had.map(|had| SqlType::of(had.metadata()).map(|of| of.pg_name()));
-        let own = job.planned.sql_type(field.name());
-        let own = own.filter(|own| had.is_none_or(|had| had == Some(own.pg_name())));
+        let planned_type = job.planned.sql_type(field.name());
+        let planned_type = planned_type.filter(|sql_type| had.is_none_or(|had| had == Some(sql_type.pg_name())));
         let mut metadata = field.metadata().clone();
-        metadata.extend(own.map(|own| (SqlType::KEY.to_owned(), own.to_string())));
+        metadata.extend(planned_type.map(|sql_type| (SqlType::KEY.to_owned(), sql_type.to_string())));
         if job.planned.has_mixed_midnights(field.name()) {
             metadata.insert(MIXED_MIDNIGHTS.to_owned(), true.to_string());
         }

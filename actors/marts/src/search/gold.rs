@@ -20,15 +20,15 @@ async fn hashes(index: &Index) -> Result<HashMap<String, String>, Error> {
     let place = |name: &str| all.index_of(name).map_err(chunk_error);
     let columns = all.project(&[place("_source_key")?, place("hash")?]).map_err(chunk_error)?;
     let columns = Arc::new(columns);
-    let mut known = HashMap::new();
+    let mut hashes_by_key = HashMap::new();
     for segment in 0..index.sizes().len() {
         let chunks = index.chunks(segment, false, &columns).await?;
         let [keys, hashes] = [0, 1].map(|at| chunks.column(at).as_string::<i32>());
         for at in 0..chunks.num_rows() {
-            known.insert(keys.value(at).to_owned(), hashes.value(at).to_owned());
+            hashes_by_key.insert(keys.value(at).to_owned(), hashes.value(at).to_owned());
         }
     }
-    Ok(known)
+    Ok(hashes_by_key)
 }
 
 impl Build<'_> {
@@ -40,7 +40,7 @@ impl Build<'_> {
         before: &Index,
     ) -> Result<(), Error> {
         let sql = texts_query(&session.indexed_rows(self.index)?, None);
-        let mut known = hashes(before).await?;
+        let mut indexed_hashes = hashes(before).await?;
         let mut seen = HashSet::new();
         let mut batches = session.run(session.plan(&sql).await?).await?;
         while let Some(batch) = batches.try_next().await? {
@@ -55,13 +55,13 @@ impl Build<'_> {
                         self.index.key.join(", ")
                     )));
                 }
-                let indexed = known.remove(row.1);
+                let indexed = indexed_hashes.remove(row.1);
                 if indexed.as_deref() != Some(hash) {
                     self.take(row, texts.value(at), hash, indexed.is_some()).await?;
                 }
             }
         }
-        for key in known.keys() {
+        for key in indexed_hashes.keys() {
             self.take(("", key), "", "", true).await?;
         }
         Ok(())

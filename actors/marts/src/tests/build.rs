@@ -163,10 +163,10 @@ async fn build_locks_its_table_and_yields_to_a_newer_build() {
     let table = services.catalog.view().table_by_name(tenant, mart.layer, &mart.name).unwrap();
     let table = table.unwrap().id;
 
-    let held = services.rebuilds.hold(table).await;
+    let rebuild_lock = services.rebuilds.hold(table).await;
     let mut newer = built();
     assert!((&mut newer).now_or_never().is_none());
-    drop(held);
+    drop(rebuild_lock);
     assert!(services.rebuilds.hold(table).now_or_never().is_none(), "the build is next");
     let newer = newer.await.unwrap();
 
@@ -192,9 +192,9 @@ async fn build_is_rejected_if_another_replaced_the_file_that_it_would_keep() {
     let services = &lake.services;
     let tenant = stream.tenant;
     let now = now_us();
-    let own = mart("SELECT 1::bigint AS k");
-    build(services, &engine, tenant, &own, now).await.unwrap();
-    let late = prepare(services, &engine, &task(&engine, tenant, &own, now)).await.unwrap();
+    let constant_mart = mart("SELECT 1::bigint AS k");
+    build(services, &engine, tenant, &constant_mart, now).await.unwrap();
+    let late = prepare(services, &engine, &task(&engine, tenant, &constant_mart, now)).await.unwrap();
     assert!(late.is_unchanged);
     build(services, &engine, tenant, &mart("SELECT 2::bigint AS k"), now).await.unwrap();
 

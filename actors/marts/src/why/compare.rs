@@ -203,8 +203,8 @@ pub(super) async fn drop_bystanders(
         if !lines.iter().any(has_several_tables) {
             break;
         }
-        let held = period.without_changes_of(&table)?;
-        let mut without = Side::open(&held, subject, term).await?;
+        let unchanged_session = period.without_changes_of(&table)?;
+        let mut without = Side::open(&unchanged_session, subject, term).await?;
         for line in &mut *lines {
             let value = without.take(&line.id, term).await?.or_zero();
             if has_several_tables(line) && value == line.after.clone().unwrap_or_default() {

@@ -324,8 +324,8 @@ impl Period {
 
     /// Returns the lake at the second instant, with one Silver table as it was at the first.
     fn without_changes_of(&self, table: &str) -> Result<QuerySession, Error> {
-        let held = self.session.known_at_except(self.until, table, self.since)?;
-        held.with_current(self.marts.exact(&self.session, self.until, Some(table))?)
+        let unchanged_session = self.session.known_at_except(self.until, table, self.since)?;
+        unchanged_session.with_current(self.marts.exact(&self.session, self.until, Some(table))?)
     }
 
     fn has_changes(&self, table: &str) -> bool {

@@ -45,7 +45,7 @@ pub(super) async fn find(
     tables: &BTreeSet<String>,
 ) -> Result<BTreeMap<String, Moves>, Error> {
     let packs = period.changes.packs()?;
-    let mut found = BTreeMap::new();
+    let mut moves_by_table = BTreeMap::new();
     for table in tables {
         let pack = packs.iter().find(|p| p.pack.entities().iter().any(|e| e.table() == table));
         let stored = pack.and_then(|pack| Stored::new(pack.files.clone(), table, None).ok());
@@ -55,14 +55,14 @@ pub(super) async fn find(
         let columns: Vec<String> =
             stored.entity.fields().iter().filter(|f| !f.payload).map(|f| f.name.clone()).collect();
         match in_table(period, table, &columns).await {
-            Ok(moves) => found.extend([(table.clone(), moves)]),
+            Ok(moves) => moves_by_table.extend([(table.clone(), moves)]),
             // The amounts still add up if rows are compared by position.
             Err(e) => {
                 tracing::warn!(table, error = e.redacted(), "cannot match moved rows by content")
             }
         }
     }
-    Ok(found)
+    Ok(moves_by_table)
 }
 
 async fn in_table(period: &Period, table: &str, columns: &[String]) -> Result<Moves, Error> {

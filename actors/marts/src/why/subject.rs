@@ -113,7 +113,7 @@ impl<'a> Subject<'a> {
             .collect();
         let key = [key, model.key.clone(), described].into_iter().find(|key| !key.is_empty());
         let key = key.unwrap_or_default();
-        let joined = model.joins.iter().flat_map(|join| &join.on).map(|(_, own)| own);
+        let joined = model.joins.iter().flat_map(|join| &join.on).map(|(_, column)| column);
         let columns = key.iter().chain(joined).cloned().collect();
         let words = dependencies(&model, metric, &filter, &packs);
         let filter = if filter.is_empty() { filter } else { format!("WHERE {filter}") };
@@ -195,36 +195,36 @@ fn dependencies(
     filter: &str,
     packs: &[Arc<LoadedPack>],
 ) -> BTreeSet<String> {
-    let mut found: BTreeSet<String> = words(filter).collect();
-    let is_timed = model.grains.iter().any(|grain| found.contains(grain.name()))
+    let mut names: BTreeSet<String> = words(filter).collect();
+    let is_timed = model.grains.iter().any(|grain| names.contains(grain.name()))
         || metric.formula.parts().iter().any(|part| !part.timing.is_plain());
-    found.extend(model.time.clone().filter(|_| is_timed));
+    names.extend(model.time.clone().filter(|_| is_timed));
     for (column, conditions) in &model.words {
-        if found.contains(column) {
-            found.extend(conditions.values().flat_map(|sql| words(sql)));
+        if names.contains(column) {
+            names.extend(conditions.values().flat_map(|sql| words(sql)));
         }
     }
     for (name, sql) in &model.computed {
-        if found.contains(name) {
-            found.extend(words(sql));
+        if names.contains(name) {
+            names.extend(words(sql));
         }
     }
     for part in metric.formula.parts().into_iter().filter(|part| part.model.is_some()) {
-        found.extend(part.argument.iter().chain(&part.filter).flat_map(|sql| words(sql)));
+        names.extend(part.argument.iter().chain(&part.filter).flat_map(|sql| words(sql)));
     }
-    let own = metric.columns.iter().chain(&model.filter).chain([&model.table]);
-    found.extend(own.flat_map(|sql| words(sql)));
+    let expressions = metric.columns.iter().chain(&model.filter).chain([&model.table]);
+    names.extend(expressions.flat_map(|sql| words(sql)));
     for join in model.joins.iter().rev() {
         for (name, column) in &join.take {
-            if found.contains(name) {
-                found.extend([join.table.clone(), column.clone()]);
-                found.extend(join.on.iter().flat_map(|(a, b)| [a.clone(), b.clone()]));
+            if names.contains(name) {
+                names.extend([join.table.clone(), column.clone()]);
+                names.extend(join.on.iter().flat_map(|(a, b)| [a.clone(), b.clone()]));
             }
         }
     }
     let mut marts: Vec<&Mart> = packs.iter().flat_map(|loaded| loaded.pack.marts()).collect();
-    while let Some(read) = marts.iter().position(|mart| found.contains(&mart.name)) {
-        found.extend(words(&marts.swap_remove(read).sql));
+    while let Some(read) = marts.iter().position(|mart| names.contains(&mart.name)) {
+        names.extend(words(&marts.swap_remove(read).sql));
     }
-    found
+    names
 }

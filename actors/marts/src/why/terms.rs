@@ -50,14 +50,14 @@ impl Term {
 
     /// Formats the term as an expression.
     pub(super) fn expression(&self) -> String {
-        let each = self.parts.iter().map(|(weight, part)| {
+        let terms = self.parts.iter().map(|(weight, part)| {
             let sign = if weight.is_negative() { '-' } else { '+' };
             match weight.abs().is_one() {
                 true => format!("{sign} {part}"),
                 false => format!("{sign} {} * {part}", weight.abs().to_plain_string()),
             }
         });
-        each.collect::<Vec<_>>().join(" ").trim_start_matches("+ ").to_owned()
+        terms.collect::<Vec<_>>().join(" ").trim_start_matches("+ ").to_owned()
     }
 }
 

@@ -27,13 +27,13 @@ pub async fn run(
     planned: Planned,
 ) -> Result<BoxStream<'static, Result<Row, Error>>, Error> {
     let batches = session.run(planned).await?;
-    let each = |batch: Result<RecordBatch, Error>| {
+    let stream_rows = |batch: Result<RecordBatch, Error>| {
         futures::stream::iter(match batch.and_then(|batch| rows(&batch)) {
             Ok(rows) => rows.into_iter().map(Ok).collect(),
             Err(e) => vec![Err(e)],
         })
     };
-    Ok(batches.flat_map(each).fuse().boxed())
+    Ok(batches.flat_map(stream_rows).fuse().boxed())
 }
 
 /// Converts a batch to rows.
@@ -69,12 +69,12 @@ pub(crate) fn sum(a: &BigDecimal, b: &BigDecimal) -> BigDecimal {
 
 /// Returns SQL that encodes expressions as one string. A value is `LENGTH:TEXT`, and null is `:`.
 pub(super) fn tuple_sql(expressions: impl Iterator<Item = String>) -> String {
-    let each = expressions.map(|sql| {
+    let casts = expressions.map(|sql| {
         let text = format!("CAST({sql} AS TEXT)");
         format!("CAST(octet_length({text}) AS TEXT), ':', {text}")
     });
-    let each: Vec<String> = each.collect();
-    if each.is_empty() { "''".to_owned() } else { format!("concat({})", each.join(", ")) }
+    let casts: Vec<String> = casts.collect();
+    if casts.is_empty() { "''".to_owned() } else { format!("concat({})", casts.join(", ")) }
 }
 
 /// Returns [`tuple_sql`] of columns.

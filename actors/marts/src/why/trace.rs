@@ -100,7 +100,7 @@ impl Tracer<'_> {
         let selector = Selector { table: table.to_owned(), columns, is_joined };
         let names = &self.subject.columns;
         let places: Vec<usize> =
-            on.iter().filter_map(|(_, own)| names.iter().position(|name| name == own)).collect();
+            on.iter().filter_map(|(_, column)| names.iter().position(|name| name == column)).collect();
         for (row, lines) in self.rows(0).into_iter().chain(self.rows(1)) {
             let values = places.iter().map(|i| row.get(*i).cloned().flatten()).collect();
             self.select(selector.clone(), values, &lines);
@@ -175,8 +175,8 @@ impl Tracer<'_> {
                 }
                 let key = self.typed_key(&row)?;
                 let traced = session.trace(&planned, &key, MAX_FOLLOWED_ROWS).await?;
-                for found in traced.rows {
-                    self.select_key(&found.table, vec![Some(found.scope), Some(found.key)], &lines);
+                for source_row in traced.rows {
+                    self.select_key(&source_row.table, vec![Some(source_row.scope), Some(source_row.key)], &lines);
                 }
                 self.flush_if_full().await?;
             }

@@ -114,36 +114,36 @@ pub(super) fn same_schema(a: &Value, b: &Value) -> bool {
 }
 
 /// Returns whether another writer has pointed the table to its own metadata.
-pub(super) fn has_foreign_commit(found: &Value) -> bool {
-    parameter(found, METADATA) != parameter(found, REGISTERED)
+pub(super) fn has_foreign_commit(registered: &Value) -> bool {
+    parameter(registered, METADATA) != parameter(registered, REGISTERED)
 }
 
 /// Returns whether Glue has the wanted definition, or a later one from another node.
-pub(super) fn is_current(found: &Value, wanted: &Value) -> bool {
-    let same = |name: &str| parameter(found, name) == parameter(wanted, name);
+pub(super) fn is_current(registered: &Value, wanted: &Value) -> bool {
+    let same = |name: &str| parameter(registered, name) == parameter(wanted, name);
     let version = |table: &Value| parameter(table, VERSION).parse::<u64>().ok();
-    let is_equal = same(METADATA) && same_schema(found, wanted);
-    !has_foreign_commit(found)
+    let is_equal = same(METADATA) && same_schema(registered, wanted);
+    !has_foreign_commit(registered)
         && same("table_type")
         && same(TIMELINE)
-        && (is_equal || version(found) > version(wanted))
+        && (is_equal || version(registered) > version(wanted))
 }
 
 /// Returns `wanted` with the description, comments and parameters that users added in Glue.
-pub(super) fn updated(found: &Value, wanted: &Value) -> Value {
+pub(super) fn updated(registered: &Value, wanted: &Value) -> Value {
     let mut input = wanted.clone();
-    let mut parameters = found["Parameters"].as_object().cloned().unwrap_or_default();
+    let mut parameters = registered["Parameters"].as_object().cloned().unwrap_or_default();
     parameters.extend(wanted["Parameters"].as_object().cloned().unwrap_or_default());
-    parameters.insert("previous_metadata_location".to_owned(), parameter(found, METADATA).into());
+    parameters.insert("previous_metadata_location".to_owned(), parameter(registered, METADATA).into());
     input["Parameters"] = parameters.into();
     let keep = |from: &Value, to: &mut Value, key: &str| {
         if !text(&from[key]).is_empty() {
             to[key] = from[key].clone();
         }
     };
-    keep(found, &mut input, "Description");
-    keep(found, &mut input, "Owner");
-    let old = items(&found["StorageDescriptor"]["Columns"]);
+    keep(registered, &mut input, "Description");
+    keep(registered, &mut input, "Owner");
+    let old = items(&registered["StorageDescriptor"]["Columns"]);
     for column in input["StorageDescriptor"]["Columns"].as_array_mut().into_iter().flatten() {
         if let Some(old) = old.iter().find(|old| old["Name"] == column["Name"]) {
             keep(old, column, "Comment");

@@ -24,16 +24,16 @@ pub(super) async fn switch_off(
     let entries = TYPES.map(|kind| {
         json!({ "catalogId": catalog, "databaseName": database, "tableName": name, "type": kind })
     });
-    let found = match client.send("BatchGetTableOptimizer", &json!({ "Entries": entries })).await {
+    let response = match client.send("BatchGetTableOptimizer", &json!({ "Entries": entries })).await {
         Err(e) if e.code == ErrorCode::NotFound => Value::Null,
-        found => found?,
+        response => response?,
     };
     let mut removed = Vec::new();
     for kind in TYPES {
         let mut input = json!({
             "CatalogId": catalog, "DatabaseName": database, "TableName": name, "Type": kind,
         });
-        let optimizer = items(&found["TableOptimizers"])
+        let optimizer = items(&response["TableOptimizers"])
             .iter()
             .find(|entry| text(&entry["tableOptimizer"]["type"]) == kind);
         match optimizer.map(|entry| entry["tableOptimizer"]["configuration"]["enabled"].as_bool()) {
@@ -51,7 +51,7 @@ pub(super) async fn switch_off(
             _ => {}
         }
     }
-    let mut codes = items(&found["Failures"]).iter().map(|f| text(&f["error"]["ErrorCode"]));
+    let mut codes = items(&response["Failures"]).iter().map(|f| text(&f["error"]["ErrorCode"]));
     codes.find(|code| !code.contains("NotFound")).map_or(Ok(removed), |code| {
         let message = format!("glue:BatchGetTableOptimizer returned {code}");
         Err(Error::new(ErrorCode::Unavailable, message))

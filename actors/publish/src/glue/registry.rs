@@ -72,8 +72,8 @@ impl Glue {
     }
 
     async fn get(&self, entry: &Entry) -> Result<Option<Value>, Error> {
-        let found = self.client.if_exists("GetTable", entry.key()).await?;
-        Ok(found.map(|output| output["Table"].clone()))
+        let response = self.client.if_exists("GetTable", entry.key()).await?;
+        Ok(response.map(|output| output["Table"].clone()))
     }
 
     /// Returns whether a table is the tenant's. Another writer may have removed the parameters.
@@ -88,9 +88,9 @@ impl Glue {
 
     /// Makes one attempt to register a table. Returns `Conflict` if Glue changed in the meantime.
     async fn register(&self, entry: &Entry, wanted: &Value) -> Result<(), Error> {
-        let Some(found) = self.get(entry).await? else { return self.create(entry, wanted).await };
-        if !self.belongs_to(&found, entry) {
-            if !entry.owns(&found) {
+        let Some(registered) = self.get(entry).await? else { return self.create(entry, wanted).await };
+        if !self.belongs_to(&registered, entry) {
+            if !entry.owns(&registered) {
                 let message = format!(
                     "Glue table {}.{} exists, but this cluster did not create it; drop it or \
                      change glue.database_prefix",
@@ -102,22 +102,22 @@ impl Glue {
             self.client.if_exists("DeleteTable", entry.key()).await?;
             return self.create(entry, wanted).await;
         }
-        if !definition::is_current(&found, wanted) {
+        if !definition::is_current(&registered, wanted) {
             let input = json!({
                 "DatabaseName": entry.database,
-                "TableInput": definition::updated(&found, wanted),
-                "VersionId": found["VersionId"],
-                "SkipArchive": definition::same_schema(&found, wanted),
+                "TableInput": definition::updated(&registered, wanted),
+                "VersionId": registered["VersionId"],
+                "SkipArchive": definition::same_schema(&registered, wanted),
             });
             self.client.call("UpdateTable", input).await?;
         }
-        if definition::has_foreign_commit(&found) {
+        if definition::has_foreign_commit(&registered) {
             let message = "another writer changed the Glue table, and its change was overwritten; \
                            revoke its write access to Glue and to the bucket";
             self.alert(entry, "glue_table_changed", message.to_owned()).await;
         }
         // An update can activate the catalog's default optimizers, so this comes last.
-        self.protect(entry, &found, false).await;
+        self.protect(entry, &registered, false).await;
         Ok(())
     }
 
@@ -186,8 +186,8 @@ impl Glue {
         }
         for layer in LAYERS {
             let name = names::database(&self.prefix, slug, layer);
-            let found = self.client.if_exists("GetDatabase", json!({ "Name": name })).await?;
-            if !found.is_some_and(|output| entry.owns(&output["Database"])) {
+            let database = self.client.if_exists("GetDatabase", json!({ "Name": name })).await?;
+            if !database.is_some_and(|output| entry.owns(&output["Database"])) {
                 continue;
             }
             let input = json!({ "DatabaseName": name, "MaxResults": 1 });
@@ -223,7 +223,7 @@ impl Mirror for Glue {
 
     async fn remove(&self, tenant_slug: &str, name: &TableName) -> Result<(), Error> {
         let Some(entry) = self.entry(tenant_slug, name)? else { return Ok(()) };
-        if self.get(&entry).await?.is_some_and(|found| self.belongs_to(&found, &entry)) {
+        if self.get(&entry).await?.is_some_and(|registered| self.belongs_to(&registered, &entry)) {
             self.client.if_exists("DeleteTable", entry.key()).await?;
         }
         self.drop_databases(&entry, tenant_slug).await

@@ -151,19 +151,19 @@ fn origins(entity: &Entity, field: &FieldDef, bronze: &LineageTable) -> Origins 
         | FieldSource::Link(_) => return payload(Role::Transformation),
         FieldSource::Lookup(lookup, column) => (lookup, column),
     };
-    let mut found =
+    let mut origins =
         payload(entity.of_record(&field.name).map_or(Role::Join, |_| Role::Transformation));
-    let lookup = entity.lookups().iter().find(|known| known.name == *lookup);
+    let lookup = entity.lookups().iter().find(|defined| defined.name == *lookup);
     let mut previous: Option<&str> = None;
     for step in lookup.iter().flat_map(|lookup| &lookup.steps) {
-        for (own, other) in &step.on {
-            found.insert(origin(Layer::Silver, &step.table, own, Role::Join));
-            found.extend(previous.map(|table| origin(Layer::Silver, table, other, Role::Join)));
+        for (column, other) in &step.on {
+            origins.insert(origin(Layer::Silver, &step.table, column, Role::Join));
+            origins.extend(previous.map(|table| origin(Layer::Silver, table, other, Role::Join)));
         }
         previous = Some(step.table.as_str());
     }
-    found.extend(previous.map(|table| origin(Layer::Silver, table, column, Role::Identity)));
-    found
+    origins.extend(previous.map(|table| origin(Layer::Silver, table, column, Role::Identity)));
+    origins
 }
 
 /// Returns the names of the rules that any record of the run failed, or `None` if the quality

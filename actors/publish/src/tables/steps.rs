@@ -208,8 +208,8 @@ impl Publisher {
     }
 
     pub(super) async fn load(&self, target: &Publishable) -> Result<Published, Error> {
-        let found = target.publication.as_ref().zip(self.usable(target));
-        let (p, current) = found.ok_or_else(|| not_found(&target.name))?;
+        let published = target.publication.as_ref().zip(self.usable(target));
+        let (p, current) = published.ok_or_else(|| not_found(&target.name))?;
         let mut metadata: Value =
             serde_json::from_slice(&self.services.store.get(&current.key).await?)
                 .map_err(|e| StorageError::corrupt(&current.key, e.to_string()))?;
@@ -287,8 +287,8 @@ impl Publisher {
     async fn note_failure(&self, name: &TableName, error: &Error) -> Result<(), Error> {
         let message: String = error.message.chars().take(MAX_MESSAGE).collect();
         let shown = name.qualified();
-        let known = self.record(name)?;
-        let failure = known.as_ref().and_then(|p| p.failure.as_ref());
+        let recorded = self.record(name)?;
+        let failure = recorded.as_ref().and_then(|p| p.failure.as_ref());
         let is_overdue =
             failure.is_some_and(|f| !f.alerted && cluster_us() - f.since >= ALERT_AFTER_US);
         if !is_overdue && failure.is_some_and(|f| f.message == message) {
@@ -302,7 +302,7 @@ impl Publisher {
             )
         });
         let step = PublishStep::Fail { message, alert };
-        match (known, self.target(name)?) {
+        match (recorded, self.target(name)?) {
             (Some(p), _) => self.propose(PublishCommand::on(&p, step)).await,
             (None, Some(target)) => self.propose(command(&target, step)).await,
             (None, None) => Ok(()),

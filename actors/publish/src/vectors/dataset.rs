@@ -134,11 +134,11 @@ impl Dataset {
 
     /// Records columns before they are written, so that a crash leaves none unknown.
     pub async fn add_columns(&self, new: &[String]) -> Result<(), Error> {
-        let known = self.columns().await?;
-        if new.iter().all(|name| known.contains(name)) {
+        let stored_columns = self.columns().await?;
+        if new.iter().all(|name| stored_columns.contains(name)) {
             return Ok(());
         }
-        let all: BTreeSet<&String> = known.iter().chain(new).collect();
+        let all: BTreeSet<&String> = stored_columns.iter().chain(new).collect();
         Ok(self.store.put(COLUMNS, serde_json::json!(all).to_string().into()).await?)
     }
 
@@ -163,8 +163,8 @@ impl Dataset {
             }
         }
         let deleted = self.delete(|key, at| at < horizon && !used.contains(key)).await?;
-        let own = 1 + usize::from(self.objects.contains_key(COLUMNS));
-        Ok(self.objects.len() - deleted > latest.files.len() + own)
+        let metadata_objects = 1 + usize::from(self.objects.contains_key(COLUMNS));
+        Ok(self.objects.len() - deleted > latest.files.len() + metadata_objects)
     }
 
     /// Deletes the selected objects and returns their number.
@@ -180,9 +180,9 @@ impl Dataset {
         for key in manifests.iter().rev() {
             self.store.delete(key).await?;
         }
-        let each =
+        let deletions =
             futures::stream::iter(others).map(|key| async move { self.store.delete(&key).await });
-        each.buffer_unordered(CONCURRENCY).try_collect::<()>().await?;
+        deletions.buffer_unordered(CONCURRENCY).try_collect::<()>().await?;
         Ok(count)
     }
 }

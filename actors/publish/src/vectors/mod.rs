@@ -183,7 +183,7 @@ impl LancePublisher {
     pub async fn list(&self, tenant: TenantId) -> Result<Vec<Publication>, Error> {
         let _held = lock(&self.services, tenant).await;
         let all = Dataset::all(&self.services.store, tenant).await?;
-        let mut found = Vec::new();
+        let mut publications = Vec::new();
         for (index, wanted) in self.wanted(tenant)? {
             let Some((dataset, receipt)) = newest(&all, &index).await? else { continue };
             let (version, at) = dataset.latest().unwrap_or_default();
@@ -191,7 +191,7 @@ impl LancePublisher {
             let exposure = session.exposure(&wanted.index).await;
             let is_current = exposure.is_ok_and(|exposure| wanted.is_met_by(&receipt, &exposure));
             let uri = dataset.store.to_string();
-            found.push(Publication {
+            publications.push(Publication {
                 index,
                 uri,
                 version,
@@ -201,7 +201,7 @@ impl LancePublisher {
                 at,
             });
         }
-        Ok(found)
+        Ok(publications)
     }
 
     /// Publishes a tenant's changed indexes, and deletes the datasets of those that are gone.

@@ -86,8 +86,8 @@ impl Credentials {
     /// Takes the lease if it is free. Later reads see all that earlier holders stored.
     pub async fn try_lease(&self) -> Result<Option<Lease>, SourceError> {
         let old = self.read(LEASE)?;
-        let mut own = new_lease();
-        if is_valid(old.as_deref()) || !self.0.swap(LEASE, old.as_deref(), Some(&own)).await? {
+        let mut lease = new_lease();
+        if is_valid(old.as_deref()) || !self.0.swap(LEASE, old.as_deref(), Some(&lease)).await? {
             return Ok(None);
         }
         let store = Arc::clone(&self.0);
@@ -95,12 +95,12 @@ impl Credentials {
         tokio::spawn(async move {
             while timeout(RENEW_EVERY, &mut released).await.is_err() {
                 let renewed = new_lease();
-                if matches!(store.swap(LEASE, Some(&own), Some(&renewed)).await, Ok(true)) {
-                    own = renewed;
+                if matches!(store.swap(LEASE, Some(&lease), Some(&renewed)).await, Ok(true)) {
+                    lease = renewed;
                 }
             }
             // If this fails, the lease expires.
-            let _ = store.swap(LEASE, Some(&own), None).await;
+            let _ = store.swap(LEASE, Some(&lease), None).await;
         });
         Ok(Some(Lease { _release: release }))
     }
@@ -138,9 +138,9 @@ mod tests {
     async fn lease_is_exclusive_until_it_expires_or_is_dropped() {
         let credentials = Credentials::default();
         credentials.update(LEASE, |_| format!("{} killed", now_us() - 1)).await.unwrap();
-        let held = credentials.try_lease().await.unwrap().unwrap();
+        let lease = credentials.try_lease().await.unwrap().unwrap();
         assert!(credentials.try_lease().await.unwrap().is_none());
-        drop(held);
+        drop(lease);
         timeout(2 * RENEW_EVERY, credentials.lease()).await.unwrap().unwrap();
     }
 }

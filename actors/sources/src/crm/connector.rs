@@ -69,8 +69,8 @@ const SETTINGS: [&str; 5] = ["objects", "poll_seconds", "reconcile_hours", "acco
 impl Settings {
     fn take(config: &mut Map<String, Value>, objects: &[&str], errors: &mut Vec<String>) -> Self {
         let mut number = |key: &str, or: f64, min: f64, max: f64| {
-            let found = config.remove(key);
-            let number = found.as_ref().map_or(Some(or), Value::as_f64);
+            let setting = config.remove(key);
+            let number = setting.as_ref().map_or(Some(or), Value::as_f64);
             let number = number.filter(|n| (min..=max).contains(n));
             if number.is_none() {
                 errors.push(format!("{key}: must be between {min} and {max}"));
@@ -102,7 +102,7 @@ fn is_object(name: &str) -> bool {
 /// The settings of a vendor's connector.
 pub struct CrmConfig<V: Vendor> {
     common: Settings,
-    own: V::Config,
+    vendor_settings: V::Config,
 }
 
 #[async_trait]
@@ -119,23 +119,23 @@ impl<V: Vendor> Configured for CrmConfig<V> {
             None => return Err(vec!["the configuration must be an object".to_owned()]),
         };
         match V::parse(config, &SETTINGS) {
-            Ok(own) if errors.is_empty() => Ok(Self { common, own }),
+            Ok(vendor_settings) if errors.is_empty() => Ok(Self { common, vendor_settings }),
             Ok(_) => Err(errors),
             Err(more) => Err([errors, more].concat()),
         }
     }
 
     fn access_violations(&self, _: TenantId, reach: &SourceReach) -> Vec<String> {
-        let (key, url) = V::endpoint(&self.own);
+        let (key, url) = V::endpoint(&self.vendor_settings);
         reach.check_endpoint(key, url).into_iter().collect()
     }
 
     /// Fetches the account ID, which scopes the record keys.
     async fn complete(config: Value, reach: &SourceReach) -> Result<Value, Error> {
-        let Self { common, own } =
+        let Self { common, vendor_settings } =
             Self::read(&config).map_err(|errors| config_error(V::NAME, &errors))?;
         let credentials = Credentials::default();
-        let result = V::new(own, reach.network(), credentials.clone())?.account().await;
+        let result = V::new(vendor_settings, reach.network(), credentials.clone())?.account().await;
         let account = match (result.map_err(RequestError::source_error), common.account) {
             (Ok(account), Some(configured)) if configured != account => {
                 let message = format!(
@@ -169,7 +169,7 @@ impl<V: Vendor> Configured for CrmConfig<V> {
     }
 
     fn connect(self, host: Arc<dyn SourceHost>) -> Result<Box<dyn Connector>, Error> {
-        let crm = Arc::new(V::new(self.own, host.reach().network(), Credentials::of(&*host))?);
+        let crm = Arc::new(V::new(self.vendor_settings, host.reach().network(), Credentials::of(&*host))?);
         Ok(Box::new(CrmConnector { name: V::NAME, key: V::KEY, crm, common: self.common }))
     }
 }
@@ -212,8 +212,8 @@ impl CrmConnector {
     fn object(&self, stream: &str) -> Result<&str, SourceError> {
         let mut objects = self.common.objects.iter();
         objects.find(|object| self.stream(object) == stream).map(String::as_str).ok_or_else(|| {
-            let known: Vec<String> = self.common.objects.iter().map(|o| self.stream(o)).collect();
-            SourceError::no_stream(stream, &known.iter().map(String::as_str).collect::<Vec<_>>())
+            let available: Vec<String> = self.common.objects.iter().map(|o| self.stream(o)).collect();
+            SourceError::no_stream(stream, &available.iter().map(String::as_str).collect::<Vec<_>>())
         })
     }
 }

@@ -184,20 +184,20 @@ impl FilesConnector {
                 None => {}
             })?;
             let mut set_aside = None;
-            for found in workbooks {
+            for workbook in workbooks {
                 let watched =
-                    suspects.as_ref().map(|of| of.watch(input(&config, &listing.root, &found)));
+                    suspects.as_ref().map(|of| of.watch(input(&config, &listing.root, &workbook)));
                 if watched.is_some_and(|watched| watched.is_set_aside()) {
-                    set_aside = Some(found.name);
+                    set_aside = Some(workbook.name);
                     continue;
                 }
                 let _decoding = watched.as_ref().map(Watched::decode_blocking);
-                lakewright_storage::crash::on_input("file.decode", [found.name.as_bytes()]);
+                lakewright_storage::crash::on_input("file.decode", [workbook.name.as_bytes()]);
                 // Unreadable workbooks are reported by the run that reads them.
-                let names = SourceFile::open(&listing.root, &found)
-                    .and_then(|(f, _)| sheet_streams(&config, &found.name, &f))
-                    .inspect(|names| Version::of(&config, &found).remember(names));
-                names.into_iter().flatten().for_each(|name| add(name, found.size));
+                let names = SourceFile::open(&listing.root, &workbook)
+                    .and_then(|(f, _)| sheet_streams(&config, &workbook.name, &f))
+                    .inspect(|names| Version::of(&config, &workbook).remember(names));
+                names.into_iter().flatten().for_each(|name| add(name, workbook.size));
             }
             match set_aside.filter(|_| sums.is_empty()) {
                 // Without a stream, no run would report it.

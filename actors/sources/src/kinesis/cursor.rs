@@ -95,7 +95,7 @@ impl Cursor {
             return;
         }
         match self.api.peek(&self.shard, api::at(&self.position.after)).await {
-            Ok(Some(found)) if found == self.position.after => {
+            Ok(Some(sequence_number)) if sequence_number == self.position.after => {
                 self.retention.confirm(lag.unwrap_or_default());
             }
             Ok(_) => self.report_expiry(),

@@ -55,8 +55,8 @@ impl Marketplace {
     fn stream(&self, name: &str) -> Result<Stream, SourceError> {
         let streams = self.config.streams();
         Stream::named(name).filter(|s| streams.contains(s)).ok_or_else(|| {
-            let known: Vec<_> = streams.iter().map(|s| s.name()).collect();
-            SourceError::no_stream(name, &known)
+            let available: Vec<_> = streams.iter().map(|s| s.name()).collect();
+            SourceError::no_stream(name, &available)
         })
     }
 }

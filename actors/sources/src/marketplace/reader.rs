@@ -72,7 +72,7 @@ impl MarketplaceReader {
     async fn list(&mut self) -> Result<(), RequestError> {
         self.listed_at = (now_seconds() - SKEW) * 1_000_000;
         self.position.rewind_if_due(self.config.reconcile, now_seconds());
-        let mut found = match self.stream {
+        let mut entries = match self.stream {
             Stream::Agreement => self.list_principal().await?,
             _ => Vec::new(),
         };
@@ -94,7 +94,7 @@ impl MarketplaceReader {
                 let page = page?;
                 let is_done =
                     page.listed.last().is_some_and(|last| self.position.is_before_checkpoint(last));
-                found.extend(page.listed.into_iter().filter(|l| self.position.is_new(l)));
+                entries.extend(page.listed.into_iter().filter(|l| self.position.is_new(l)));
                 token = page.token;
                 if token.is_none() || is_done {
                     break;
@@ -102,12 +102,12 @@ impl MarketplaceReader {
             }
         }
         if self.stream == Stream::Entitlement {
-            self.take_all(found);
+            self.take_all(entries);
         } else {
-            self.position.skipped.retain(|id, _| found.iter().any(|listed| listed.id == *id));
-            found.sort_by_key(|listed| listed.changed);
-            found.dedup_by(|a, b| a.id == b.id && a.changed == b.changed);
-            self.queue = found.into();
+            self.position.skipped.retain(|id, _| entries.iter().any(|listed| listed.id == *id));
+            entries.sort_by_key(|listed| listed.changed);
+            entries.dedup_by(|a, b| a.id == b.id && a.changed == b.changed);
+            self.queue = entries.into();
         }
         self.is_listed = true;
         Ok(())
@@ -137,12 +137,12 @@ impl MarketplaceReader {
     }
 
     /// Queues a full listing if it differs from the previous one.
-    fn take_all(&mut self, found: Vec<Listed>) {
+    fn take_all(&mut self, entries: Vec<Listed>) {
         let mut hash = Xxh3::new();
-        found.iter().for_each(|listed| hash.update(listed.entry.to_string().as_bytes()));
+        entries.iter().for_each(|listed| hash.update(listed.entry.to_string().as_bytes()));
         let list = Some(hash.digest());
         if self.position.list != list {
-            self.queue = found.into();
+            self.queue = entries.into();
             // After a crash during this listing, the table matches neither hash.
             self.position.list = None;
             let behind = Position { list, ..self.position.clone() };
@@ -168,7 +168,7 @@ impl MarketplaceReader {
         let mut payload = BinaryViewBuilder::new();
         let mut location = StringBuilder::new();
         let mut request = StringBuilder::new();
-        let mut held = None;
+        let mut deferred_error = None;
         let mut skipped = Vec::new();
         for _ in 0..BATCH {
             let Some(listed) = self.queue.pop_front() else { break };
@@ -194,7 +194,7 @@ impl MarketplaceReader {
                 }
                 Err(e) => {
                     self.queue.push_front(listed);
-                    held = Some(e);
+                    deferred_error = Some(e);
                     break;
                 }
             }
@@ -211,7 +211,7 @@ impl MarketplaceReader {
         }
         let payload = payload.finish();
         let position = positions::encode(&self.position).map_err(RequestError::Failed)?;
-        match held.filter(|_| payload.is_empty()) {
+        match deferred_error.filter(|_| payload.is_empty()) {
             Some(e) => Err(e),
             // An error that cut the batch short recurs on the next call.
             None if payload.is_empty() => {

@@ -160,8 +160,8 @@ mod tests {
             let to = "2026-02-03T00:00:00Z";
             let mut agreement = json!({"status": status, "startTime": from, "endTime": to});
             attach(&mut agreement, terms);
-            let found = agreement["termSummary"]["agreedEnd"].as_str();
-            assert_eq!(found.map(|at| &at[..10]), end, "{agreement}");
+            let agreed_end = agreement["termSummary"]["agreedEnd"].as_str();
+            assert_eq!(agreed_end.map(|at| &at[..10]), end, "{agreement}");
         }
     }
 }

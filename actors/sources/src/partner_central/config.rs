@@ -155,12 +155,12 @@ impl Config {
                 Some(s) if !streams.contains(&s) => streams.push(s),
                 Some(_) => {}
                 None => {
-                    let known: Vec<_> = Stream::ALL.iter().map(|s| s.name()).collect();
+                    let available: Vec<_> = Stream::ALL.iter().map(|s| s.name()).collect();
                     fault(
                         true,
                         format!(
                             "streams: unknown stream {name:?}; available streams: {}",
-                            known.join(", ")
+                            available.join(", ")
                         ),
                     );
                 }

@@ -109,8 +109,8 @@ impl PartnerCentral {
     fn stream(&self, name: &str) -> Result<Stream, SourceError> {
         let streams = &self.source.config.streams;
         Stream::named(name).filter(|s| streams.contains(s)).ok_or_else(|| {
-            let known: Vec<_> = streams.iter().map(|s| s.name()).collect();
-            SourceError::no_stream(name, &known)
+            let available: Vec<_> = streams.iter().map(|s| s.name()).collect();
+            SourceError::no_stream(name, &available)
         })
     }
 }
@@ -125,10 +125,10 @@ impl Connector for PartnerCentral {
         let page = pages::parse(Stream::Opportunity, &response.body).map_err(SourceError::fatal)?;
         Box::pin(permissions::check(&source.caller, &source.config.streams, &page)).await?;
         let some = if page.token.is_some() { "at least " } else { "" };
-        let (own, all) = source.host.quota_used(&quota_name(&source.account))?;
+        let (tenant_calls, all) = source.host.quota_used(&quota_name(&source.account))?;
         Ok(format!(
             "account {} can be read in catalog {}: {some}{} opportunities; the quota is {} \
-             calls per 24 hours, with {own} used by this tenant and {} remaining",
+             calls per 24 hours, with {tenant_calls} used by this tenant and {} remaining",
             source.account,
             source.config.catalog,
             page.items.len(),

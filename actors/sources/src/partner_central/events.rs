@@ -54,7 +54,7 @@ impl EventFilter {
     fn named(&self, body: &str) -> Option<(Stream, String)> {
         let event: Value = serde_json::from_str(body).ok()?;
         let fits =
-            |declared: &Value, own: &str| declared.as_str().is_none_or(|declared| declared == own);
+            |declared: &Value, expected: &str| declared.as_str().is_none_or(|declared| declared == expected);
         let detail = &event["detail"];
         let named = |(stream, at): (Stream, &str)| Some((stream, detail.pointer(at)?.as_str()?));
         let record = NAMES.into_iter().find_map(named).or_else(|| self.snapshotted(detail));
@@ -88,16 +88,16 @@ pub struct Events {
 
 impl Events {
     /// Starts a listener that runs until it is dropped.
-    pub fn listen(access: Access, queue: String, own: EventFilter, network: NetworkPolicy) -> Self {
+    pub fn listen(access: Access, queue: String, filter: EventFilter, network: NetworkPolicy) -> Self {
         let event_batches = Arc::new(Mutex::new(EventLog::default()));
-        let shared = Arc::new((access, queue, own, Arc::clone(&event_batches)));
+        let shared = Arc::new((access, queue, filter, Arc::clone(&event_batches)));
         let listening = tokio::spawn(supervise("partner_central_events", move || {
             let shared = Arc::clone(&shared);
             async move {
-                let (access, queue, own, log) = &*shared;
+                let (access, queue, filter, log) = &*shared;
                 let client = Client::new(&access.service_config(network).await);
                 loop {
-                    if let Err(why) = receive_events(&client, queue, own, log).await {
+                    if let Err(why) = receive_events(&client, queue, filter, log).await {
                         tracing::warn!(%queue, why, "cannot receive events; falling back to polling");
                         tokio::time::sleep(RETRY_DELAY).await;
                     }
@@ -123,7 +123,7 @@ impl Events {
 async fn receive_events(
     client: &Client,
     queue: &str,
-    own: &EventFilter,
+    filter: &EventFilter,
     event_batches: &Mutex<EventLog>,
 ) -> Result<(), String> {
     let requested = client.receive_message().queue_url(queue).wait_time_seconds(WAIT);
@@ -144,7 +144,7 @@ async fn receive_events(
         let mut event_batches = event_batches.lock();
         event_batches.times += 1;
         let at = event_batches.times;
-        let named = response.messages().iter().filter_map(|message| own.named(message.body()?));
+        let named = response.messages().iter().filter_map(|message| filter.named(message.body()?));
         event_batches.named.extend(named.map(|(stream, id)| (at, stream, id)));
         let beyond = event_batches.named.len().saturating_sub(MAX_IDS);
         event_batches.named.drain(..beyond);

@@ -66,14 +66,14 @@ impl Position {
     /// Decodes a stored position, or returns the initial one.
     pub fn decode(position: Option<&SourcePosition>) -> Result<Self, SourceError> {
         let Some(position) = position else { return Ok(Self::default()) };
-        let found: Self = serde_json::from_str(&position.0).map_err(unreadable)?;
-        if found.format != FORMAT {
+        let decoded: Self = serde_json::from_str(&position.0).map_err(unreadable)?;
+        if decoded.format != FORMAT {
             return Err(unreadable(format!(
                 "format {} requires a newer version of Lakewright",
-                found.format
+                decoded.format
             )));
         }
-        Ok(found)
+        Ok(decoded)
     }
 
     /// Encodes the position for storage.
@@ -172,7 +172,7 @@ mod tests {
     #[test]
     fn positions_of_earlier_versions_are_read() {
         let old = r#"{"format":1,"after":5,"seen":[["O1",5]],"passes":[7,6],"swept_at":8,"swept_scan":9,"scan":0}"#;
-        let found = Position::decode(Some(&SourcePosition(old.to_owned()))).unwrap();
+        let decoded = Position::decode(Some(&SourcePosition(old.to_owned()))).unwrap();
         let expected = Position {
             newest: HighWaterMark { after: Some(5), seen: vec![("O1".into(), 5)] },
             passes: (Some(7), Some(6)),
@@ -180,9 +180,9 @@ mod tests {
             swept_scan: 9,
             ..Position::default()
         };
-        assert_eq!(found, expected);
+        assert_eq!(decoded, expected);
         // Unused fields are omitted, which keeps positions short.
-        assert_eq!(found.encode().unwrap().0, old);
+        assert_eq!(decoded.encode().unwrap().0, old);
     }
 
     #[test]

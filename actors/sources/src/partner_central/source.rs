@@ -35,9 +35,9 @@ impl Source {
     pub fn events(&self) -> Option<&Events> {
         let (access, queue) = self.config.events.clone()?;
         Some(self.events.get_or_init(|| {
-            let own =
+            let filter =
                 EventFilter { account: self.account.clone(), catalog: self.config.catalog.clone() };
-            Events::listen(access, queue, own, self.host.reach().network())
+            Events::listen(access, queue, filter, self.host.reach().network())
         }))
     }
 
@@ -73,8 +73,8 @@ impl Source {
         call: impl Fn(&str) -> Option<Call>,
         class: QuotaClass,
     ) -> bool {
-        let Ok(known) = self.known(stream).await else { return false };
-        for call in known.keys().filter_map(|id| call(id)).take(MAX_PROBES) {
+        let Ok(stored) = self.known(stream).await else { return false };
+        for call in stored.keys().filter_map(|id| call(id)).take(MAX_PROBES) {
             match self.caller.call(&call, class, 1).await {
                 Ok(_) => return true,
                 Err(RequestError::NotFound | RequestError::Refused(_)) => {}

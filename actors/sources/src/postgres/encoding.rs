@@ -56,9 +56,9 @@ impl Encoding {
 
     /// Adds the characters of `text` that [`Self::learn`] must look up.
     pub fn find_unknown(&self, text: &[u8], unknown: &mut HashSet<Vec<u8>>) {
-        let known = self.known.lock();
+        let encoded = self.known.lock();
         for character in self.characters(text) {
-            if !character.is_ascii() && !known.contains_key(character) {
+            if !character.is_ascii() && !encoded.contains_key(character) {
                 unknown.insert(character.to_vec());
             }
         }
@@ -92,12 +92,12 @@ impl Encoding {
 
     /// Converts text whose characters are known. The result is not UTF-8 if Unicode lacks one.
     pub fn convert_known(&self, text: &[u8]) -> Vec<u8> {
-        let known = self.known.lock();
+        let encoded = self.known.lock();
         let mut converted = Vec::with_capacity(text.len());
         for character in self.characters(text) {
             if character.is_ascii() {
                 converted.extend_from_slice(character);
-            } else if let Some(bytes) = known.get(character) {
+            } else if let Some(bytes) = encoded.get(character) {
                 converted.extend_from_slice(bytes);
             } else {
                 converted.push(INVALID);

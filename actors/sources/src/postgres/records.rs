@@ -123,8 +123,8 @@ impl Records {
         let key = match key {
             // The pipeline trims keys, but spaces are significant in a database, so encode such
             // keys.
-            [one] if !one.is_empty() && trim(one).len() == one.len() && !one.starts_with('[') => {
-                Cow::from(one)
+            [only_value] if !only_value.is_empty() && trim(only_value).len() == only_value.len() && !only_value.starts_with('[') => {
+                Cow::from(only_value)
             }
             parts => Cow::from(serde_json::json!(parts).to_string()),
         };

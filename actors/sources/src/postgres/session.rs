@@ -254,8 +254,8 @@ impl Session {
     ) -> Result<(), SourceError> {
         let oldest = survey.needs(&self.host.streams()?).first().map(|need| need.0);
         let Some(to) = oldest.filter(|to| *to > survey.slot.start) else { return Ok(()) };
-        match feed.take_if(|own| own.slot == survey.slot.name) {
-            Some(mut own) => own.confirm(to).await.map(|()| *feed = Some(own)),
+        match feed.take_if(|open_feed| open_feed.slot == survey.slot.name) {
+            Some(mut open_feed) => open_feed.confirm(to).await.map(|()| *feed = Some(open_feed)),
             None => survey.slot.advance(&self.client, to).await,
         }
     }
@@ -266,9 +266,9 @@ impl Session {
 
     /// Returns whether a streaming run reads here, and no other node needs the slot.
     fn streams_alone(&self, streams: &Streams) -> bool {
-        let own = self.followers();
-        own.iter().any(|follower| follower.is_streaming.load(Ordering::Relaxed))
-            && streams.running.iter().all(|name| own.iter().any(|of| of.stream == *name))
+        let followers = self.followers();
+        followers.iter().any(|follower| follower.is_streaming.load(Ordering::Relaxed))
+            && streams.running.iter().all(|name| followers.iter().any(|of| of.stream == *name))
     }
 
     /// Returns the lowest LSN among `from` and those of the readers that are following the WAL.

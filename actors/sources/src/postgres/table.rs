@@ -418,7 +418,7 @@ impl Table {
         match rows(client, &proof).await {
             // Privileges on single columns do not cover `xmin`.
             Err(SourceError::Fatal(_)) => Ok(false),
-            found => Ok(!found?.is_empty()),
+            matching_rows => Ok(!matching_rows?.is_empty()),
         }
     }
 

@@ -19,8 +19,8 @@ const SECRET_WORDS: [&str; 8] = ["auth", "cert", "key", "otp", "pass", "pwd", "s
 const EVENT_KEYS: [&str; 2] = ["idempotency-key", "x-event-key"];
 
 fn is_kept(config: &Config, name: &str, value: &str) -> bool {
-    let is_transport = TRANSPORT.split(' ').any(|known| {
-        name.strip_prefix(known).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
+    let is_transport = TRANSPORT.split(' ').any(|prefix| {
+        name.strip_prefix(prefix).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
     });
     let has_secret_word = name.split(['-', '_']).any(|word| SECRET_WORDS.contains(&word));
     let is_secret = name == config.signature_header

@@ -176,9 +176,9 @@ impl ShardReader for PushReader {
 
     async fn acknowledge(&mut self, position: &SourcePosition) -> Result<(), SourceError> {
         let Position { read } = positions::decode(Some(position))?;
-        let (read, held) =
+        let (read, unread) =
             std::mem::take(&mut self.held).into_iter().partition(|id| read.contains(id));
-        self.held = held;
+        self.held = unread;
         let forgotten = self.inbox.forget(&read).await.map_err(inbox_error);
         self.past.extend(read.iter().map(|id| (name(id).to_owned(), Instant::now())));
         forgotten

@@ -139,8 +139,8 @@ impl Api {
         let mut failed = None;
         for response in join_all(requests).await {
             match response {
-                Ok(found) => {
-                    messages.extend(found.messages.into_iter().flatten().map(Received::new))
+                Ok(output) => {
+                    messages.extend(output.messages.into_iter().flatten().map(Received::new))
                 }
                 Err(e) => {
                     let message = self.call_error("ReceiveMessage", &e).to_string();

@@ -21,13 +21,13 @@ pub struct Receipts {
 impl Receipts {
     /// Starts a task that extends the visibility timeout of all tracked messages.
     pub fn new(api: Api) -> Self {
-        let held = Arc::<Mutex<Vec<String>>>::default();
+        let handles = Arc::<Mutex<Vec<String>>>::default();
         let queue = api.clone();
-        let tracked = Arc::clone(&held);
+        let tracked = Arc::clone(&handles);
         let hiding = supervise("sqs_visibility", move || {
             extend_visibility(queue.clone(), Arc::clone(&tracked))
         });
-        Self { api, held, _hiding: AbortOnDropHandle::new(tokio::spawn(hiding)) }
+        Self { api, held: handles, _hiding: AbortOnDropHandle::new(tokio::spawn(hiding)) }
     }
 
     /// Tracks newly received messages.
@@ -55,18 +55,18 @@ impl Receipts {
 
 impl Drop for Receipts {
     fn drop(&mut self) {
-        let held = std::mem::take(&mut *self.held.lock());
-        if !held.is_empty() {
+        let handles = std::mem::take(&mut *self.held.lock());
+        if !handles.is_empty() {
             let api = self.api.clone();
-            tokio::spawn(async move { api.hide(&held, Duration::ZERO).await });
+            tokio::spawn(async move { api.hide(&handles, Duration::ZERO).await });
         }
     }
 }
 
-async fn extend_visibility(api: Api, held: Arc<Mutex<Vec<String>>>) {
+async fn extend_visibility(api: Api, handles: Arc<Mutex<Vec<String>>>) {
     loop {
         tokio::time::sleep(api.config.hidden / 3).await;
-        let held = held.lock().clone();
-        api.hide(&held, api.config.hidden).await;
+        let handles = handles.lock().clone();
+        api.hide(&handles, api.config.hidden).await;
     }
 }

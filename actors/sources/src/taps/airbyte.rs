@@ -101,30 +101,30 @@ pub fn select_full_refresh(selected: &mut Value) {
     selected["streams"][0]["sync_mode"] = json!("full_refresh");
 }
 
-fn stream(found: &Value) -> Option<TapStream> {
-    let own = found.get("name")?.as_str()?.to_owned();
-    let modes = found.get("supported_sync_modes").and_then(Value::as_array);
-    let cursor = found.get("default_cursor_field").and_then(Value::as_array);
+fn stream(entry: &Value) -> Option<TapStream> {
+    let tap_name = entry.get("name")?.as_str()?.to_owned();
+    let modes = entry.get("supported_sync_modes").and_then(Value::as_array);
+    let cursor = entry.get("default_cursor_field").and_then(Value::as_array);
     let has_cursor =
-        found["source_defined_cursor"] == true || cursor.is_some_and(|c| !c.is_empty());
+        entry["source_defined_cursor"] == true || cursor.is_some_and(|c| !c.is_empty());
     let is_incremental = has_cursor && modes.is_some_and(|all| all.contains(&json!("incremental")));
     let mode = if is_incremental { "incremental" } else { "full_refresh" };
     let mut selected = json!({
-        "stream": found, "sync_mode": mode, "destination_sync_mode": "append",
+        "stream": entry, "sync_mode": mode, "destination_sync_mode": "append",
     });
     for (key, of) in
         [("cursor_field", "default_cursor_field"), ("primary_key", "source_defined_primary_key")]
     {
-        if let Some(value) = found.get(of) {
+        if let Some(value) = entry.get(of) {
             selected[key] = value.clone();
         }
     }
     Some(TapStream {
-        name: stream_name(&own),
-        own: vec![own],
-        columns: columns(&found["json_schema"]),
-        key: Vec::deserialize(&found["source_defined_primary_key"]).unwrap_or_default(),
-        namespace: found.get("namespace").and_then(Value::as_str).map(str::to_owned),
+        name: stream_name(&tap_name),
+        tap_names: vec![tap_name],
+        columns: columns(&entry["json_schema"]),
+        key: Vec::deserialize(&entry["source_defined_primary_key"]).unwrap_or_default(),
+        namespace: entry.get("namespace").and_then(Value::as_str).map(str::to_owned),
         is_whole: !is_incremental,
         selected: json!({ "streams": [selected] }),
     })

@@ -12,7 +12,7 @@ pub struct TapStream {
     /// The stream's name in Lakewright.
     pub name: String,
     /// The names used in the tap's messages.
-    pub own: Vec<String>,
+    pub tap_names: Vec<String>,
     /// The namespace, such as a database schema.
     pub namespace: Option<String>,
     /// The columns whose type the schema declares.
@@ -28,7 +28,7 @@ pub struct TapStream {
 impl TapStream {
     /// Returns whether `name` refers to this stream in the tap's messages.
     pub fn is_called(&self, name: &str) -> bool {
-        self.own.iter().any(|own| own == name)
+        self.tap_names.iter().any(|tap_name| tap_name == name)
     }
 }
 
@@ -36,7 +36,7 @@ impl TapStream {
 /// its rows and state may belong to another.
 pub fn distinguish(streams: &mut [TapStream]) {
     let identity = |stream: &TapStream| {
-        format!("{}/{}", stream.namespace.as_deref().unwrap_or_default(), stream.own.join("/"))
+        format!("{}/{}", stream.namespace.as_deref().unwrap_or_default(), stream.tap_names.join("/"))
     };
     let mut claims: HashMap<String, HashSet<String>> = HashMap::new();
     for stream in &*streams {
@@ -60,9 +60,9 @@ pub fn columns(schema: &Value) -> Vec<DeclaredColumn> {
 /// Returns the type that holds every value that a schema allows.
 fn declared_type(schema: &Value) -> Option<DeclaredType> {
     let names = schema["type"].as_array().into_iter().flatten().chain([&schema["type"]]);
-    let own = names.filter_map(|name| named_type(name.as_str()?, schema));
+    let named_types = names.filter_map(|name| named_type(name.as_str()?, schema));
     let choices = ["anyOf", "oneOf"].into_iter().filter_map(|key| schema[key].as_array()).flatten();
-    own.chain(choices.filter_map(declared_type)).reduce(common_type)
+    named_types.chain(choices.filter_map(declared_type)).reduce(common_type)
 }
 
 fn named_type(name: &str, schema: &Value) -> Option<DeclaredType> {

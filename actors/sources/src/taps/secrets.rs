@@ -24,15 +24,15 @@ impl Secrets {
 
     /// Adds all strings in `settings`.
     pub fn add(&self, settings: &Map<String, Value>) {
-        let mut found = Vec::new();
-        settings.values().for_each(|value| texts(value, &mut found));
-        found.retain(|text| text.len() >= SHORT);
-        found.sort_unstable();
-        found.dedup();
-        let mut known = self.0.lock();
-        known.retain(|text| found.binary_search(text).is_err());
-        found.append(&mut known);
-        *known = found;
+        let mut secrets = Vec::new();
+        settings.values().for_each(|value| texts(value, &mut secrets));
+        secrets.retain(|text| text.len() >= SHORT);
+        secrets.sort_unstable();
+        secrets.dedup();
+        let mut stored = self.0.lock();
+        stored.retain(|text| secrets.binary_search(text).is_err());
+        secrets.append(&mut stored);
+        *stored = secrets;
     }
 
     /// Adds the settings of a new process and forgets the oldest rotated values.
@@ -44,10 +44,10 @@ impl Secrets {
 
     /// Replaces each secret in `text` with `***`, longest first.
     pub fn redact(&self, text: &str) -> String {
-        let known = self.0.lock();
-        let mut found: Vec<&String> = known.iter().filter(|s| text.contains(s.as_str())).collect();
-        found.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
-        found.into_iter().fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
+        let stored = self.0.lock();
+        let mut present: Vec<&String> = stored.iter().filter(|s| text.contains(s.as_str())).collect();
+        present.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
+        present.into_iter().fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
     }
 }
 

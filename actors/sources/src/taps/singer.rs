@@ -83,13 +83,13 @@ pub fn select_full_refresh(selected: &mut Value) {
 }
 
 /// Returns a stream's key from its metadata or, for older taps, from `key_properties`.
-fn key(found: &Value) -> Vec<KeyPath> {
-    let entries = found["metadata"].as_array().into_iter().flatten();
+fn key(stream_entry: &Value) -> Vec<KeyPath> {
+    let entries = stream_entry["metadata"].as_array().into_iter().flatten();
     let roots = entries.filter(|entry| entry["breadcrumb"] == json!([]));
     let declared = roots.flat_map(|root| {
         ["table-key-properties", "view-key-properties"].map(|name| &root["metadata"][name])
     });
-    let mut keys = declared.chain([&found["key_properties"]]).flat_map(Vec::<String>::deserialize);
+    let mut keys = declared.chain([&stream_entry["key_properties"]]).flat_map(Vec::<String>::deserialize);
     paths(keys.find(|names| !names.is_empty()).unwrap_or_default())
 }
 
@@ -97,11 +97,11 @@ fn paths(names: Vec<String>) -> Vec<KeyPath> {
     names.into_iter().map(|name| vec![name]).collect()
 }
 
-fn stream(found: &Value) -> Option<TapStream> {
+fn stream(stream_entry: &Value) -> Option<TapStream> {
     // Messages may use either name. Only `tap_stream_id` is always unique.
-    let own = ["stream", "tap_stream_id"].map(|key| found.get(key).and_then(Value::as_str));
-    let own: Vec<String> = own.into_iter().flatten().map(str::to_owned).collect();
-    let mut selected = found.clone();
+    let tap_names = ["stream", "tap_stream_id"].map(|key| stream_entry.get(key).and_then(Value::as_str));
+    let tap_names: Vec<String> = tap_names.into_iter().flatten().map(str::to_owned).collect();
+    let mut selected = stream_entry.clone();
     let object = selected.as_object_mut()?;
     let mut metadata = object.remove("metadata").unwrap_or_else(|| json!([]));
     let entries = metadata.as_array_mut()?;
@@ -141,10 +141,10 @@ fn stream(found: &Value) -> Option<TapStream> {
         schema.insert("selected".to_owned(), json!(true));
     }
     Some(TapStream {
-        name: stream_name(own.last()?),
-        own,
-        columns: columns(&found["schema"]),
-        key: key(found),
+        name: stream_name(tap_names.last()?),
+        tap_names,
+        columns: columns(&stream_entry["schema"]),
+        key: key(stream_entry),
         namespace: None,
         is_whole: method.as_deref() == Some("FULL_TABLE"),
         selected: json!({ "streams": [selected] }),

@@ -136,18 +136,18 @@ impl Tap {
 
     /// Returns the streams, rediscovering them after cache expiry or a failure.
     pub async fn streams(&self) -> Result<Arc<[TapStream]>, SourceError> {
-        let mut known = self.discovery.streams.lock().await;
+        let mut cached = self.discovery.streams.lock().await;
         if self.discovery.is_stale.swap(false, Ordering::Relaxed) {
-            *known = None;
+            *cached = None;
         }
-        match &*known {
+        match &*cached {
             Some((at, streams)) if at.elapsed() < CATALOG_TTL && *at + SAME_START >= self.built => {
                 Ok(Arc::clone(streams))
             }
             _ => {
                 let (streams, ()) = tokio::try_join!(self.discover(), self.read_help())?;
                 let streams: Arc<[TapStream]> = streams.into();
-                *known = Some((Instant::now(), Arc::clone(&streams)));
+                *cached = Some((Instant::now(), Arc::clone(&streams)));
                 Ok(streams)
             }
         }
@@ -156,15 +156,15 @@ impl Tap {
     /// Looks up a stream by name.
     pub async fn stream(&self, name: &str) -> Result<TapStream, SourceError> {
         let streams = self.streams().await?;
-        let found = streams.iter().find(|stream| stream.name == name);
+        let exact_match = streams.iter().find(|stream| stream.name == name);
         // Older packs have `_` in place of non-Latin letters.
         let mut older = streams.iter().filter(|stream| sanitize(&stream.name) == name);
-        let found = found.or_else(|| older.next().filter(|_| older.next().is_none()));
-        found.cloned().ok_or_else(|| {
-            let known: Vec<&str> = streams.iter().map(|s| s.name.as_str()).collect();
+        let stream = exact_match.or_else(|| older.next().filter(|_| older.next().is_none()));
+        stream.cloned().ok_or_else(|| {
+            let available: Vec<&str> = streams.iter().map(|s| s.name.as_str()).collect();
             let tap = &self.config.tap;
-            let known = known.join(", ");
-            SourceError::fatal(format!("{tap} has no stream {name:?}; available streams: {known}"))
+            let available = available.join(", ");
+            SourceError::fatal(format!("{tap} has no stream {name:?}; available streams: {available}"))
         })
     }
 

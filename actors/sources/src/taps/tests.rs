@@ -38,8 +38,8 @@ fn tap(protocol: Protocol, dir: &TempDir, script: &str) -> Arc<Tap> {
 }
 
 async fn reader(tap: &Arc<Tap>, stream: &str, position: Option<&SourcePosition>) -> TapReader {
-    let found = tap.streams().await.unwrap().iter().find(|s| s.name == stream).unwrap().clone();
-    TapReader::new(Arc::clone(tap), found, positions::decode(position).unwrap(), false)
+    let tap_stream = tap.streams().await.unwrap().iter().find(|s| s.name == stream).unwrap().clone();
+    TapReader::new(Arc::clone(tap), tap_stream, positions::decode(position).unwrap(), false)
 }
 
 /// The batches of a pass, and the position after it.

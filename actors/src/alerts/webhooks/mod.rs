@@ -236,8 +236,8 @@ fn next_pending_alert(
     tenant: TenantId,
     from: u64,
 ) -> Result<Option<(u64, Alert)>, WorkError> {
-    let found = services.catalog.view().next::<Alerts>(&tenant, &(tenant, from))?;
-    Ok(found.map(|((_, at), alert)| (at, alert)))
+    let entry = services.catalog.view().next::<Alerts>(&tenant, &(tenant, from))?;
+    Ok(entry.map(|((_, at), alert)| (at, alert)))
 }
 
 fn log_delivery(services: &Services, webhook: &Webhook, kind: &str, step: &WebhookOutcome) {

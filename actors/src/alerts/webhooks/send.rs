@@ -269,14 +269,14 @@ mod tests {
     fn signatures_match_the_standard() {
         // The example of the Standard Webhooks specification's reference libraries.
         let body = br#"{"test": 2432232314}"#;
-        let made = sign(
+        let signature = sign(
             "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw",
             "msg_p5jXN8AQM9LWM0D4loKWxJek",
             1_614_265_330,
             body,
         )
         .unwrap();
-        assert_eq!(made, "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=");
+        assert_eq!(signature, "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=");
         assert!(sign("whsec_not base64", "m", 1, body).is_err());
         assert_ne!(new_secret(&[1; 32]), new_secret(&[2; 32]));
     }

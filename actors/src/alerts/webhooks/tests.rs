@@ -230,19 +230,19 @@ async fn status_410_disables_the_webhook_and_raises_an_alert() {
 #[tokio::test]
 async fn failing_webhook_does_not_block_other_tenants() {
     let lake = Lake::new().await;
-    let one = lake.stream("acme").await.tenant;
+    let acme = lake.stream("acme").await.tenant;
     let other = lake.stream("globex").await.tenant;
     let receiver = MockReceiver::start().await;
     let sender = Sender::new(NetworkPolicy::Private).unwrap();
     // Dropping the listener closes the port.
     let gone = TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
-    hook(&lake, one, "gone", &format!("http://{gone}/"), &[]).await;
+    hook(&lake, acme, "gone", &format!("http://{gone}/"), &[]).await;
     hook(&lake, other, "there", &receiver.url, &[]).await;
-    raise(&lake, one, "k", "of one").await;
+    raise(&lake, acme, "k", "of one").await;
     raise(&lake, other, "k", "of the other").await;
     assert_eq!(deliver_due(&lake.services, &sender, &now_us).await.unwrap(), 1);
     assert_eq!(receiver.subjects(), ["of the other"]);
-    assert!(read(&lake, one, "gone").last_error.unwrap().contains("refused"));
+    assert!(read(&lake, acme, "gone").last_error.unwrap().contains("refused"));
 }
 
 proptest! {

@@ -163,19 +163,19 @@ impl World<'_> {
         for (table, merge) in self.merges.iter_mut().enumerate() {
             let Some(take) = merge.waits.as_mut() else { continue };
             let seq = merge.taken + 1;
-            let held = self.held.remove(&(table, seq));
+            let expected = self.held.remove(&(table, seq));
             let may_come = self.pending.iter().any(|c| (c.0, c.1) == (table, seq));
             match take.as_mut().now_or_never() {
                 None => prop_assert!(
-                    held.is_none() && may_come,
+                    expected.is_none() && may_come,
                     "table {} waits for commit {}, which is not pending",
                     table,
                     seq
                 ),
                 Some(taken) => {
                     let got = taken.map(|batch| Arc::downgrade(&batch.permits[0]));
-                    let right = match (&got, &held) {
-                        (Some(got), Some(held)) => got.ptr_eq(held),
+                    let right = match (&got, &expected) {
+                        (Some(got), Some(expected)) => got.ptr_eq(expected),
                         (None, None) => !may_come,
                         _ => false,
                     };
@@ -185,7 +185,7 @@ impl World<'_> {
                         table,
                         got,
                         seq,
-                        held
+                        expected
                     );
                     merge.taken = seq;
                     merge.past = seq;
@@ -193,11 +193,11 @@ impl World<'_> {
                 }
             }
         }
-        let known = self.held.values().filter(|permit| permit.strong_count() == 1).count();
-        prop_assert_eq!(known, self.held.len(), "a batch was dropped before it was taken");
+        let sole_permits = self.held.values().filter(|permit| permit.strong_count() == 1).count();
+        prop_assert_eq!(sole_permits, self.held.len(), "a batch was dropped before it was taken");
         prop_assert_eq!(
             self.credit.in_use(),
-            (known as u64) << 10,
+            (sole_permits as u64) << 10,
             "an unneeded batch still holds credit"
         );
         Ok(())

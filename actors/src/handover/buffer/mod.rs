@@ -47,7 +47,7 @@ impl CommittedBatch {
     }
 
     pub(crate) fn shape(&self) -> Result<Shape> {
-        self.held.as_ref().map_or_else(|| Shape::of(&self.batches), |held| Ok(held.shape))
+        self.held.as_ref().map_or_else(|| Shape::of(&self.batches), |held_rows| Ok(held_rows.shape))
     }
 }
 
@@ -196,8 +196,8 @@ impl HandoverBuffer {
             let moved = self.moved.notified();
             let (is_announced, is_expected) = {
                 let mut inner = self.inner.lock();
-                if let Some(found) = inner.held.remove(&(table, commit.seq)) {
-                    return Some(found);
+                if let Some(batch) = inner.held.remove(&(table, commit.seq)) {
+                    return Some(batch);
                 }
                 let batch = batch?;
                 (inner.pending.contains_key(&batch), inner.expects(batch))

@@ -106,9 +106,9 @@ async fn waits_for_an_announced_batch() {
 async fn waits_for_a_resent_batch_until_all_transfers_end() {
     let exchange = Arc::new(HandoverBuffer::default());
     let table = TableId::generate();
-    let one = exchange.announce(table, ShardId(7), 100);
+    let announcement = exchange.announce(table, ShardId(7), 100);
     let other = exchange.announce(table, ShardId(7), 100);
-    drop(one);
+    drop(announcement);
     let early = {
         let exchange = Arc::clone(&exchange);
         tokio::spawn(async move { exchange.take(table, &commit(3, 7, 100)).await.is_some() })
@@ -155,18 +155,18 @@ async fn drops_batches_of_reassigned_tables() {
     let world = World::open(dir.path(), START);
     let (.., table) = world.start().await;
     let exchange = HandoverBuffer::default();
-    let held = |exchange: &HandoverBuffer| exchange.inner.lock().held.len();
+    let held_count = |exchange: &HandoverBuffer| exchange.inner.lock().held.len();
     let sweep = |node| exchange.sweep(&world.catalog.view(), NodeId(node)).unwrap();
     exchange.offer(table, CommitSeq(5), batch());
     sweep(1);
-    assert_eq!(held(&exchange), 1, "the only node merges everything");
+    assert_eq!(held_count(&exchange), 1, "the only node merges everything");
     for node in [1, 2] {
         world.done(Command::PutNode(a_node(node))).await;
     }
     world.done(Command::Assign { shards: vec![], buckets: vec![(table, 0, NodeId(1))] }).await;
     sweep(1);
-    assert_eq!(held(&exchange), 1);
+    assert_eq!(held_count(&exchange), 1);
     world.done(Command::Assign { shards: vec![], buckets: vec![(table, 0, NodeId(2))] }).await;
     sweep(1);
-    assert_eq!(held(&exchange), 0);
+    assert_eq!(held_count(&exchange), 0);
 }

@@ -29,7 +29,7 @@ pub(crate) fn is_portable(batch: &RawBatch) -> bool {
 }
 
 fn shared<A: Array + Clone + 'static>(column: Option<&A>) -> Option<ArrayRef> {
-    column.map(|own| Arc::new(own.clone()) as ArrayRef)
+    column.map(|array| Arc::new(array.clone()) as ArrayRef)
 }
 
 fn named<A: Array + Clone + 'static>(rows: &RecordBatch, name: &str) -> Option<A> {
@@ -92,7 +92,7 @@ impl Call {
             version: named(&rows, "version"),
             event_time: named(&rows, "event_time"),
             operation: operation
-                .map(|own| own.ok_or_else(|| failed("unknown operation")))
+                .map(|parsed| parsed.ok_or_else(|| failed("unknown operation")))
                 .transpose()?,
             request_id: named(&rows, "request_id"),
             ..RawBatch::new(format, payload, SourcePosition(String::new()))

@@ -31,9 +31,9 @@ async fn contents(lake: &Lake, s: &Stream, version: Option<u64>) -> RecordBatch 
 async fn by_address(lake: &Lake, s: &Stream, offset: u64) -> (FileId, Vec<u8>) {
     let files = bronze_files(&lake.services, &s.shard, &[(offset, 1)]).await.unwrap();
     let [file] = &files[..] else { panic!("{files:?}") };
-    let found = rows(&lake.services, file, &[(offset, 1)]).await.unwrap();
-    assert_eq!(found.iter().map(RecordBatch::num_rows).sum::<usize>(), 1);
-    (file.id, found[0].column_by_name("payload").unwrap().as_binary::<i32>().value(0).to_vec())
+    let batches = rows(&lake.services, file, &[(offset, 1)]).await.unwrap();
+    assert_eq!(batches.iter().map(RecordBatch::num_rows).sum::<usize>(), 1);
+    (file.id, batches[0].column_by_name("payload").unwrap().as_binary::<i32>().value(0).to_vec())
 }
 
 /// Creates commits of these sizes. Those from `break_at` onwards fall on the next day.
@@ -65,12 +65,12 @@ proptest! {
             let groups = [break_at.min(sizes.len()), sizes.len().saturating_sub(break_at)];
             let expected: usize = groups.iter().filter(|n| **n >= 16).sum();
             assert_eq!(repack_once(&lake.services, now_us() + 2 * HOUR).await.unwrap(), expected as u64);
-            let made = groups.iter().filter(|n| **n >= 16).count();
-            assert_eq!(lake.bronze_in_catalog(&s).len(), files - expected + made);
+            let repacked = groups.iter().filter(|n| **n >= 16).count();
+            assert_eq!(lake.bronze_in_catalog(&s).len(), files - expected + repacked);
             assert_eq!(&contents(&lake, &s, None).await, &before);
             assert_eq!(&contents(&lake, &s, Some(pinned)).await, &before, "a pinned version reads the old files");
             let table = lake.services.catalog.view().table(s.shard.bronze_table).unwrap();
-            assert_eq!((table.rows, table.files), (before.num_rows() as u64, (files - expected + made) as u64));
+            assert_eq!((table.rows, table.files), (before.num_rows() as u64, (files - expected + repacked) as u64));
             let payloads = before.column_by_name("payload").unwrap().as_binary::<i32>().clone();
             for offset in 0..before.num_rows() as u64 {
                 assert_eq!(by_address(&lake, &s, offset).await.1, payloads.value(offset as usize));
@@ -147,20 +147,20 @@ async fn copied_and_reencoded_row_groups_are_equal() {
             view.table(s.shard.bronze_table).unwrap(),
         )
     };
-    let mut made = Vec::new();
+    let mut outcomes = Vec::new();
     for (large_group, groups) in [(1, 20), (u64::MAX, 1)] {
         let file = write(&lake.services, &table, &s.shard, &plans[0], large_group).await.unwrap();
         let reader = FileReader::open(&lake.services.store, &file.path, file.size).await.unwrap();
         assert_eq!(reader.groups().len(), groups);
         let batches: Vec<RecordBatch> = reader.stream(None).unwrap().try_collect().await.unwrap();
-        made.push((
+        outcomes.push((
             arrow::compute::concat_batches(&batches[0].schema(), &batches).unwrap(),
             file.rows,
             file.time_range,
         ));
     }
-    assert_eq!(made[0], made[1]);
-    assert_eq!(made[0].1, 60);
+    assert_eq!(outcomes[0], outcomes[1]);
+    assert_eq!(outcomes[0].1, 60);
 }
 
 #[tokio::test]

@@ -51,9 +51,9 @@ pub fn drop_table(files: &[File], table: &str) -> Result<Option<Files>, Error> {
     draft.entities.retain(|entity| entity.table != table);
     // Otherwise inference would add the child table again.
     if let Some((parent, path)) = list_of(&old, table) {
-        let known = &mut draft.entity_mut(parent.table())?.known;
-        known.retain(|other| *other != path);
-        known.push(path);
+        let known_paths = &mut draft.entity_mut(parent.table())?.known;
+        known_paths.retain(|other| *other != path);
+        known_paths.push(path);
     }
     let files = edit_indexes(draft.write(files)?, |all| all.retain(|index| index.table != table))?;
     let is_empty = old.entities().len() == 1

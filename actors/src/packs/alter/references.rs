@@ -70,10 +70,10 @@ impl Rename<'_> {
         let mut previous = table.to_owned();
         let mut is_used = false;
         for step in &mut lookup.steps {
-            for (mut theirs, mut ours) in std::mem::take(&mut step.on) {
-                is_used |= self.in_columns(&step.table, [&mut theirs]);
-                is_used |= self.in_columns(&previous, [&mut ours]);
-                step.on.insert(theirs, ours);
+            for (mut lookup_column, mut source_column) in std::mem::take(&mut step.on) {
+                is_used |= self.in_columns(&step.table, [&mut lookup_column]);
+                is_used |= self.in_columns(&previous, [&mut source_column]);
+                step.on.insert(lookup_column, source_column);
             }
             previous.clone_from(&step.table);
             is_used |= self.in_table(&mut step.table);

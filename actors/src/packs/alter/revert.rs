@@ -170,15 +170,15 @@ impl Merge<'_> {
 
     /// Reverts the other settings, except those that an operation changes only through a column.
     /// Returns false if one of them has changed again.
-    fn settings(&mut self, mut known: Vec<String>) -> bool {
+    fn settings(&mut self, mut known_paths: Vec<String>) -> bool {
         let Self { entity, from, to, .. } = self;
-        known.retain(|path| to.known.contains(path) || !from.known.contains(path));
+        known_paths.retain(|path| to.known.contains(path) || !from.known.contains(path));
         for path in to.known.iter().filter(|path| !from.known.contains(path)) {
-            if !known.contains(path) {
-                known.push(path.clone());
+            if !known_paths.contains(path) {
+                known_paths.push(path.clone());
             }
         }
-        entity.known = known;
+        entity.known = known_paths;
         change(&mut entity.parent, &from.parent, &to.parent)
             && change(&mut entity.each, &from.each, &to.each)
             && change(&mut entity.streams, &from.streams, &to.streams)

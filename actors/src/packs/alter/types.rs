@@ -73,7 +73,7 @@ impl NewType {
         let plain = name.to_lowercase().replace(' ', "").replace("numeric", "decimal");
         let is_unsized = matches!(plain.as_str(), "decimal" | "number");
         let element = plain.strip_suffix("[]");
-        let known = match without_length(element.unwrap_or(&plain)) {
+        let type_name = match without_length(element.unwrap_or(&plain)) {
             "text" | "varchar" | "charactervarying" => "string",
             "int" | "integer" | "smallint" | "bigint" | "int2" | "int4" | "int8" => "int64",
             "float" | "float8" | "double" | "doubleprecision" => "float64",
@@ -85,15 +85,15 @@ impl NewType {
             _ if is_unsized => "decimal(38,2)",
             other => other,
         };
-        let known = if element.is_some() { format!("list<{known}>") } else { known.to_owned() };
-        let kind = field_type(&known).ok_or_else(|| {
+        let type_name = if element.is_some() { format!("list<{type_name}>") } else { type_name.to_owned() };
+        let kind = field_type(&type_name).ok_or_else(|| {
             invalid(format!(
                 "unknown type {name:?}; use one of: string, int64, decimal, decimal(p,s), float64, \
                  bool, date, timestamp, local_timestamp, time, interval, jsonb, list<TYPE>"
             ))
         })?;
         let mut new = Self {
-            name: known,
+            name: type_name,
             kind,
             format: format.map(str::to_owned),
             is_fixed: false,

@@ -105,10 +105,10 @@ impl Table {
     /// Returns the columns that the entity lacks, with names that it does not use.
     pub fn new_fields(&self, entity: &Entity) -> Vec<Field> {
         let paired = entity.fields().iter().filter_map(|def| field_of(def, self, entity));
-        let known: HashSet<&str> = paired.map(|field| field.from.as_str()).collect();
+        let paired_sources: HashSet<&str> = paired.map(|field| field.from.as_str()).collect();
         let mut taken = entity.fields().iter().map(|def| def.name.clone()).collect();
         let mut added: Vec<Field> =
-            self.fields.iter().filter(|f| !known.contains(f.from.as_str())).cloned().collect();
+            self.fields.iter().filter(|f| !paired_sources.contains(f.from.as_str())).cloned().collect();
         let dropped = dropped_names(entity);
         added.retain(|field| !dropped.contains(&spelling(&field.from)));
         for field in &mut added {

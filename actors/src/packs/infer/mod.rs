@@ -62,14 +62,14 @@ impl Inference {
         sample.end_record();
     }
 
-    /// Examines a batch for types only. `each` receives the record number, column and text of every
-    /// value, so that the caller can verify a key.
-    pub fn take_with(&mut self, batch: &RawBatch, mut each: impl FnMut(u64, usize, &str)) {
-        self.columns.take(batch, &mut each);
+    /// Examines a batch for types only. `visit` receives the record number, column and text of
+    /// every value, so that the caller can verify a key.
+    pub fn take_with(&mut self, batch: &RawBatch, mut visit: impl FnMut(u64, usize, &str)) {
+        self.columns.take(batch, &mut visit);
     }
 
     /// Examines rows whose schema [`is_flat`], and passes the values of the `wanted` columns to
-    /// `each`. The table equals that of their JSON, unless [`Relevant::All`] values affect it.
+    /// `visit`. The table equals that of their JSON, unless [`Relevant::All`] values affect it.
     ///
     /// # Errors
     /// Fails if the rows have no JSON form.
@@ -77,9 +77,9 @@ impl Inference {
         &mut self,
         rows: &RecordBatch,
         wanted: impl Fn(usize) -> bool,
-        mut each: impl FnMut(u64, usize, &str),
+        mut visit: impl FnMut(u64, usize, &str),
     ) -> Result<(), ArrowError> {
-        self.columns.take_rows(rows, &wanted, &mut each)
+        self.columns.take_rows(rows, &wanted, &mut visit)
     }
 
     /// Returns the number of records examined.

@@ -93,14 +93,14 @@ pub fn stream_table_name(text: &str) -> String {
 
 /// Makes a name unique by appending a number if necessary.
 pub fn distinct(name: String, taken: &mut HashSet<String>) -> String {
-    let mut own = name.clone();
+    let mut unique_name = name.clone();
     let mut number = 2;
-    while !taken.insert(own.clone()) {
+    while !taken.insert(unique_name.clone()) {
         let suffix = format!("_{number}");
-        own = format!("{}{suffix}", truncated(&name, MAX_IDENTIFIER - suffix.len()));
+        unique_name = format!("{}{suffix}", truncated(&name, MAX_IDENTIFIER - suffix.len()));
         number += 1;
     }
-    own
+    unique_name
 }
 
 /// Returns whether a name contains one of these words or `snake_case` phrases as a whole.

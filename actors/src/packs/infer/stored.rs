@@ -41,10 +41,10 @@ pub struct Merged {
 /// # Errors
 /// Fails if an unrelated pack or table has the same name, or if values would be lost or misread.
 pub fn extend_pack(table: &Table, stored: Files, is_explicit: bool) -> Result<Merged, Error> {
-    let known = Pack::parse(&stored).ok();
-    let entity = known.as_ref().and_then(|p| p.entities().iter().find(|e| e.table() == table.name));
+    let stored_pack = Pack::parse(&stored).ok();
+    let entity = stored_pack.as_ref().and_then(|p| p.entities().iter().find(|e| e.table() == table.name));
     let Some(entity) = entity else {
-        if known.is_some() {
+        if stored_pack.is_some() {
             return Err(invalid(format!(
                 "pack {0} already exists and has no table {0}",
                 table.name

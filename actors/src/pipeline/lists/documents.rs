@@ -90,20 +90,21 @@ fn first_field(steps: &[Segment]) -> Option<&str> {
 }
 
 impl Expansion {
-    /// Prepares to read the elements at `each`, and keeps all else out of the reader's `_extra`.
-    pub fn new(each: &Path, reader: &mut Entity) -> Self {
-        let all = each.levels();
+    /// Prepares to read the elements at `list_path`, and keeps all else out of the reader's
+    /// `_extra`.
+    pub fn new(list_path: &Path, reader: &mut Entity) -> Self {
+        let all = list_path.levels();
         let read = paths(reader).into_iter().chain(json_paths(reader));
         let read: Vec<Path> = read.flat_map(Path::alternatives).cloned().collect();
-        let own: Vec<String> = all.iter().map(Path::element_member).collect();
-        let mut known = Vec::from_iter(all.iter().map(|level| member(level.position_member())));
+        let element_names: Vec<String> = all.iter().map(Path::element_member).collect();
+        let mut known_paths = Vec::from_iter(all.iter().map(|level| member(level.position_member())));
         let mut levels = Vec::new();
-        for (depth, each) in all.iter().enumerate() {
-            let outer = depth.checked_sub(1).map(|above| (&own[above], all[above].0.len()));
+        for (depth, level) in all.iter().enumerate() {
+            let outer = depth.checked_sub(1).map(|above| (&element_names[above], all[above].0.len()));
             let names: Option<Vec<&str>> = match outer {
                 None => {
                     let names = read.iter().filter_map(|path| first_field(&path.0));
-                    Some(names.filter(|name| own.iter().all(|own| own != name)).collect())
+                    Some(names.filter(|name| element_names.iter().all(|element_name| element_name != name)).collect())
                 }
                 Some((name, _)) => {
                     let inside = read.iter().filter(|p| first_field(&p.0) == Some(name.as_str()));
@@ -111,22 +112,22 @@ impl Expansion {
                 }
             };
             match outer {
-                None => known.extend(names.iter().flatten().map(|&name| member(name.to_owned()))),
-                Some((name, _)) => known.push(member(name.clone())),
+                None => known_paths.extend(names.iter().flatten().map(|&name| member(name.to_owned()))),
+                Some((name, _)) => known_paths.push(member(name.clone())),
             }
-            let steps = Path(each.0[outer.map_or(0, |(_, end)| end)..].to_vec(), Vec::new());
+            let steps = Path(level.0[outer.map_or(0, |(_, end)| end)..].to_vec(), Vec::new());
             levels.push(Level {
-                each: each.clone(),
+                each: level.clone(),
                 steps: steps.field_names().map(str::to_owned).collect(),
                 outer: names.map_or(Read::Whole, |names| {
                     let names = names.into_iter().filter(|name| *name != PARENT_KEY);
                     Read::Fields(names.map(fold_name).collect())
                 }),
-                element: quoted(&own[depth]),
-                position: quoted(&each.position_member()),
+                element: quoted(&element_names[depth]),
+                position: quoted(&level.position_member()),
             });
         }
-        reader.add_known(known);
+        reader.add_known(known_paths);
         Self { levels }
     }
 
@@ -153,7 +154,7 @@ impl Expansion {
         let name = self.levels.last().map_or("", |level| &level.element);
         let inner = || extra.strip_prefix('{')?.strip_prefix(name)?.strip_prefix(':');
         let inner = inner().and_then(|rest| rest.strip_suffix('}'));
-        inner.filter(|own| serde_json::from_str::<Members<'_>>(own).is_ok()).unwrap_or(extra)
+        inner.filter(|text| serde_json::from_str::<Members<'_>>(text).is_ok()).unwrap_or(extra)
     }
 
     /// Adds the elements of a record. Returns the reason if some cannot be read.
@@ -239,8 +240,8 @@ impl Read {
             Self::Whole => return out.extend([",", name.unwrap_or_default(), ":", whole]),
             Self::Fields(names) if names.is_empty() => return,
             Self::Fields(names) => {
-                let read = members.iter().filter(|(own, _)| names.contains(&fold_name(own)));
-                read.map(|(own, value)| format!("{}:{}", quoted(own), value.get())).collect()
+                let read = members.iter().filter(|(name, _)| names.contains(&fold_name(name)));
+                read.map(|(name, value)| format!("{}:{}", quoted(name), value.get())).collect()
             }
         };
         match name {

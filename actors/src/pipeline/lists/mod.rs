@@ -121,7 +121,7 @@ pub(super) fn check<'a>(
     let mut checked = Vec::new();
     let none = HashSet::new();
     let mut rejected: BTreeMap<&str, HashSet<Place>> = BTreeMap::new();
-    for child in children.iter().filter(|own| own.entity.root().name() == root.batch.entity) {
+    for child in children.iter().filter(|child| child.entity.root().name() == root.batch.entity) {
         let outer = child.entity.list().and_then(|list| rejected.get(list.parent.name()));
         let mut skipped = outer.unwrap_or(&none).clone();
         checked.push((&child.entity, child.check(root, records, &mut skipped, weights)?));
@@ -257,8 +257,8 @@ impl Child {
                 counts.rejected += 1;
                 rejected_heads.push(layout.parents.len());
             }
-            let known = (length > 0 || !self.keeps_list(r, row)).then_some(length);
-            let head = ListHead { length: known, is_accepted };
+            let known_length = (length > 0 || !self.keeps_list(r, row)).then_some(length);
+            let head = ListHead { length: known_length, is_accepted };
             layout.push(at as u32, None, element_key(key, None), head.into());
             for number in 0..length {
                 let hash = elements.batch.content_hash[next as usize];
@@ -283,9 +283,9 @@ impl Child {
         parent: &EntityBatch,
         elements: EntityBatch,
     ) -> Result<EntityBatch, ArrowError> {
-        let Layout { parents, elements: own, names, content_hash } = layout;
+        let Layout { parents, elements: element_rows, names, content_hash } = layout;
         let parents = UInt32Array::from(parents);
-        let own = UInt32Array::from(own);
+        let element_rows = UInt32Array::from(element_rows);
         let of_parent = |name: &str| take(&parent.rows[name], &parents, None);
         let scopes = of_parent("_key_scope")?;
         let names = StringArray::from(names);
@@ -304,26 +304,26 @@ impl Child {
             columns.push(match name {
                 "_source_key" => {
                     let heads = parent.rows[name].as_string::<i32>();
-                    let key = |row: usize| match own.is_valid(row) {
+                    let key = |row: usize| match element_rows.is_valid(row) {
                         true => names.value(row),
                         false => heads.value(parents.value(row) as usize),
                     };
-                    Arc::new(StringArray::from_iter_values((0..own.len()).map(key)))
+                    Arc::new(StringArray::from_iter_values((0..element_rows.len()).map(key)))
                 }
                 "_origin" => {
-                    let origins = own.iter().map(|row| row.map_or(HEAD_ORIGIN, |_| "source"));
+                    let origins = element_rows.iter().map(|row| row.map_or(HEAD_ORIGIN, |_| "source"));
                     Arc::new(StringArray::from_iter_values(origins))
                 }
                 _ if at <= system && !OWN_COLUMNS.contains(&name) => of_parent(name)?,
-                _ if values.is_empty() => new_null_array(field.data_type(), own.len()),
+                _ if values.is_empty() => new_null_array(field.data_type(), element_rows.len()),
                 "_extra" => {
-                    let extras = take(values, &own, None)?;
+                    let extras = take(values, &element_rows, None)?;
                     let extras = extras.as_string::<i32>().iter();
                     let extras = extras.map(|all| all.map(|all| self.expansion.own_fields(all)));
                     Arc::new(extras.collect::<StringArray>())
                 }
                 _ if is_id(name) => id_texts(&keys),
-                _ => take(values, &own, None)?,
+                _ => take(values, &element_rows, None)?,
             });
         }
         let rows = RecordBatch::try_new(elements.rows.schema(), columns)?;

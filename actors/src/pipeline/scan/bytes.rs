@@ -47,9 +47,9 @@ fn quote_or_escape(bytes: &[u8], from: usize) -> Option<usize> {
     while at < from + 32 {
         let Some(eight) = bytes.get(at..).and_then(|rest| rest.first_chunk::<8>()) else { break };
         let word = u64::from_le_bytes(*eight);
-        let found = zeros(word ^ (ONES * b'"' as u64)) | zeros(word ^ (ONES * b'\\' as u64));
-        if found != 0 {
-            return Some(at + found.trailing_zeros() as usize / 8);
+        let matches = zeros(word ^ (ONES * b'"' as u64)) | zeros(word ^ (ONES * b'\\' as u64));
+        if matches != 0 {
+            return Some(at + matches.trailing_zeros() as usize / 8);
         }
         at += 8;
     }

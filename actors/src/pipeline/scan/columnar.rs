@@ -67,7 +67,7 @@ pub fn decode(
     };
     let cells = match dialect {
         Some(dialect) => split_lines(&mut decoded, dialect, &names, typed),
-        None => records.iter().flat_map(|own| own.rows().columns()).cloned().collect(),
+        None => records.iter().flat_map(|part| part.rows().columns()).cloned().collect(),
     };
     let mut fields = Vec::with_capacity(projection.fields().len());
     let mut columns = Vec::with_capacity(fields.capacity());

@@ -39,10 +39,10 @@ fn of_slot(
     compacts: bool,
 ) -> StringArray {
     let mut out = StringBuilder::new();
-    let mut found = captures.iter().filter(|c| c.slot == slot).peekable();
+    let mut slot_captures = captures.iter().filter(|c| c.slot == slot).peekable();
     for (row, scan) in scans.iter().enumerate() {
         let mut last = None;
-        while let Some(c) = found.next_if(|c| c.row as usize == row) {
+        while let Some(c) = slot_captures.next_if(|c| c.row as usize == row) {
             last = Some(c);
         }
         let record = json.value(row);

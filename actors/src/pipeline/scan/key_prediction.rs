@@ -99,8 +99,8 @@ impl KeyPredictor {
     ) -> Option<u32> {
         let (hash, length) = read;
         let path = child(parent, hash);
-        let found = match self.by_path.get(&path) {
-            Some(found) => *found,
+        let key_index = match self.by_path.get(&path) {
+            Some(key_index) => *key_index,
             None if self.keys.len() == KEYS || length > MAX_KEY_LENGTH => return None,
             None => {
                 let new = self.keys.len() as u32;
@@ -123,11 +123,11 @@ impl KeyPredictor {
             }
         };
         match (self.keys.get(last as usize).is_some(), self.keys.get(owner as usize).is_some()) {
-            (true, _) => self.keys[last as usize].next = found,
-            (false, true) => self.keys[owner as usize].below = found,
+            (true, _) => self.keys[last as usize].next = key_index,
+            (false, true) => self.keys[owner as usize].below = key_index,
             (false, false) => {}
         }
-        Some(found)
+        Some(key_index)
     }
 
     /// Returns whether the key at `path` occurred in an object.

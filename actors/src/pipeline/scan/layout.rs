@@ -131,12 +131,12 @@ impl Layout {
                 );
             }
         }
-        let own = projection.fields().iter().map(|f| f.name().clone()).chain(alone);
-        for name in own.collect::<BTreeSet<String>>() {
+        let field_names = projection.fields().iter().map(|f| f.name().clone()).chain(alone);
+        for name in field_names.collect::<BTreeSet<String>>() {
             let path = child(ROOT, xxh3_64(name.as_bytes()));
             let slot = layout.slot(path).map(|slot| (slot, path));
-            let known = layout.folded.entry(fold_name(&name)).or_insert(slot);
-            *known = known.filter(|known| Some(*known) == slot);
+            let folded_slot = layout.folded.entry(fold_name(&name)).or_insert(slot);
+            *folded_slot = folded_slot.filter(|earlier| Some(*earlier) == slot);
         }
         for (path, slot) in &layout.by_path {
             layout.slots[usize::from(*slot)].entries = layout.by_path.get(&element(*path)).copied();

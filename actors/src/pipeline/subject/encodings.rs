@@ -37,7 +37,7 @@ fn reference(text: &str) -> Option<(char, usize)> {
     let character = match name.strip_prefix('#') {
         Some(digits) if digits.starts_with(['x', 'X']) => number(&digits[1..], 16)?,
         Some(digits) => number(digits, 10)?,
-        None => ENTITIES.iter().find(|(known, _)| *known == name)?.1,
+        None => ENTITIES.iter().find(|(entity, _)| *entity == name)?.1,
     };
     Some((character, name.len() + 2))
 }

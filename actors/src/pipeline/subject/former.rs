@@ -41,7 +41,7 @@ impl Pipeline {
             current.is_none_or(|now| {
                 // A column that only reads another field now was mapped by mistake.
                 let is_remapped = now.fields().iter().any(|other| other.name == def.name)
-                    && now.known().iter().all(|known| known.0 != path.0);
+                    && now.known().iter().all(|known_path| known_path.0 != path.0);
                 !is_remapped && now.fields().iter().flat_map(paths).all(|read| read.0 != path.0)
             })
         };

@@ -96,8 +96,8 @@ impl Identity {
 
     /// Returns the row's own email addresses, as opposed to that of an account manager.
     pub fn emails(&self) -> impl Iterator<Item = &str> {
-        let own = self.cells.iter().filter(|(column, _)| is_one_of(column, &EMAILS));
-        own.map(|(_, email)| email.as_str())
+        let email_cells = self.cells.iter().filter(|(column, _)| is_one_of(column, &EMAILS));
+        email_cells.map(|(_, email)| email.as_str())
     }
 
     /// Returns the words of the name that are in the key. A key that is made from a name, such as a
@@ -118,7 +118,7 @@ impl Identity {
         let name = self.name();
         let login = self.words_in(key);
         !name.is_empty() && name == later.name()
-            || self.emails().any(|own| later.emails().any(|other| own == other))
+            || self.emails().any(|email| later.emails().any(|other| email == other))
             || later.emails().next().is_none() && later.name_words().any(|w| login.contains(&w))
     }
 

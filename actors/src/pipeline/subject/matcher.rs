@@ -284,7 +284,7 @@ impl Subject {
         if is_json(cell) {
             scalars(cell, &mut |names, value| {
                 let mut has_term = false;
-                self.visit_terms(value, &mut |found| has_term |= found == term);
+                self.visit_terms(value, &mut |visited| has_term |= visited == term);
                 if has_term {
                     let inner = names.iter().map(|name| &**name);
                     weigh(&Vec::from_iter(outer.iter().copied().chain(inner)));

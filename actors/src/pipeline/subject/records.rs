@@ -171,11 +171,11 @@ impl Pipeline {
         let mut claims = Vec::with_capacity(keys.len());
         for (row, place) in stored(&batch.rows, "_address")?.into_iter().enumerate() {
             let place = incoming.unwrap_or(place);
-            let own = scopes.value(row);
-            let mut claim = subject.claims.on(&batch.table, (own, keys.value(row)), place)?;
+            let row_scope = scopes.value(row);
+            let mut claim = subject.claims.on(&batch.table, (row_scope, keys.value(row)), place)?;
             if let Some((repair, former)) = repair {
-                let merged = repair.scopes.iter().filter(|(_, new)| new.as_str() == own);
-                for scope in merged.map(|(old, _)| old.as_str()).chain([own]) {
+                let merged = repair.scopes.iter().filter(|(_, new)| new.as_str() == row_scope);
+                for scope in merged.map(|(old, _)| old.as_str()).chain([row_scope]) {
                     for key in [keys.value(row), former.as_string::<i32>().value(row)] {
                         claim = claim.max(subject.claims.on(&batch.table, (scope, key), place)?);
                     }

@@ -46,18 +46,18 @@ impl Subject {
         table: &str,
         rows: &RecordBatch,
     ) -> Result<Vec<Option<Reference>>, ArrowError> {
-        let mut found = vec![None; rows.num_rows()];
+        let mut references = vec![None; rows.num_rows()];
         for (at, field) in rows.schema_ref().fields().iter().enumerate() {
             let name = field.name().as_str();
             if self.keeps_references && holds_values(name) && self.reads(table, name) {
                 cells(rows.column(at), &mut |row, cell| {
                     let role = self.role_in(table, name, cell);
                     let role = role.filter(|_| self.is_cleared(&[name], cell, MAX_DEPTH));
-                    found[row] = found[row].max(role.map(|role| Reference { role, column: at }));
+                    references[row] = references[row].max(role.map(|role| Reference { role, column: at }));
                 })?;
             }
         }
-        Ok(found)
+        Ok(references)
     }
 
     /// Returns the rows without their references.
@@ -69,7 +69,7 @@ impl Subject {
         let fields = rows.schema_ref().fields();
         let mut changes = vec![Replacements::new(); fields.len()];
         let mut holders = BTreeSet::new();
-        for (at, field) in fields.iter().enumerate().filter(|(_, own)| holds_values(own.name())) {
+        for (at, field) in fields.iter().enumerate().filter(|(_, field)| holds_values(field.name())) {
             let path = [field.name().as_str()];
             cells(rows.column(at), &mut |row, cell| {
                 if references[row].is_none() || !self.is_cleared(&path, cell, MAX_DEPTH) {

@@ -121,8 +121,8 @@ fn many_keys_do_not_take_quadratic_time() {
     };
     // Both have as many keys in total. A quadratic scan would make the ratio about 200.
     let many = cpu_time(200);
-    let one = cpu_time(1);
-    assert!(one < many * 15, "one record took {one:?}, and 200 records {many:?}");
+    let single = cpu_time(1);
+    assert!(single < many * 15, "one record took {single:?}, and 200 records {many:?}");
 }
 
 #[test]

@@ -109,7 +109,7 @@ proptest! {
     #[test]
     fn syntax_check_agrees_with_serde_json(text in "[\\[\\]{}:,\"a0.eE+\\-tn]{0,24}") {
         let text = format!("{{{text}}}");
-        let ours = Scanner::new(&Layout::default()).scan(0, text.as_bytes()).is_ok();
-        prop_assert_eq!(ours, serde_json::from_str::<serde_json::Value>(&text).is_ok(), "{}", text);
+        let is_accepted = Scanner::new(&Layout::default()).scan(0, text.as_bytes()).is_ok();
+        prop_assert_eq!(is_accepted, serde_json::from_str::<serde_json::Value>(&text).is_ok(), "{}", text);
     }
 }

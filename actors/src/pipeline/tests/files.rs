@@ -12,8 +12,8 @@ use crate::testing::node::{SHOP, World};
 const ROWS: &str = "select number, _version, total, tags from silver.purchase order by number";
 
 async fn assert_matches_bronze(w: &World) {
-    let found = w.verified().await.comparison;
-    assert_eq!((found.fault_count, found.faults), (0, Vec::new()));
+    let comparison = w.verified().await.comparison;
+    assert_eq!((comparison.fault_count, comparison.faults), (0, Vec::new()));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

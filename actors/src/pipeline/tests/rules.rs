@@ -239,8 +239,8 @@ fn source_can_supply_keys_and_versions() {
     );
     // Reprocessing single Bronze rows gives the same result.
     for i in 0..2 {
-        let one = shop().normalise_bronze(&output.bronze.slice(i, 1)).unwrap();
-        assert_eq!(one.entities[0].rows, rows.slice(i, 1));
+        let single = shop().normalise_bronze(&output.bronze.slice(i, 1)).unwrap();
+        assert_eq!(single.entities[0].rows, rows.slice(i, 1));
     }
 }
 

@@ -16,22 +16,22 @@ use crate::pipeline::scan::projection::field;
 
 /// Returns a nullable string per row.
 pub fn texts(batch: &RecordBatch, path: &Path) -> Result<StringArray, ArrowError> {
-    let mut found = one_text(batch, path)?;
+    let mut texts = one_text(batch, path)?;
     for way in &path.1 {
-        if found.null_count() == 0 {
+        if texts.null_count() == 0 {
             break;
         }
         let other = one_text(batch, way)?;
         let value = |row: usize| {
-            if found.is_valid(row) {
-                Some(found.value(row))
+            if texts.is_valid(row) {
+                Some(texts.value(row))
             } else {
                 other.is_valid(row).then(|| other.value(row))
             }
         };
-        found = (0..found.len()).map(value).collect();
+        texts = (0..texts.len()).map(value).collect();
     }
-    Ok(found)
+    Ok(texts)
 }
 
 fn one_text(batch: &RecordBatch, path: &Path) -> Result<StringArray, ArrowError> {

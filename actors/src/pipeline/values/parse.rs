@@ -162,8 +162,8 @@ fn year_month_day(b: &[u8]) -> Option<(i64, i64, i64)> {
     let mark = *b.get(4).filter(|m| matches!(m, b'-' | b'/' | b'.'))?;
     let mut parts = b[5..].split(|c| *c == mark);
     let mut part = || digits(parts.next().filter(|p| matches!(p.len(), 1 | 2))?);
-    let found = (digits(&b[..4])?, part()?, part()?);
-    parts.next().is_none().then_some(found)
+    let date_parts = (digits(&b[..4])?, part()?, part()?);
+    parts.next().is_none().then_some(date_parts)
 }
 
 /// Returns whether a time is midnight, with any offset.

@@ -390,21 +390,21 @@ fn apply_transform(
         if value.is_some() && map.is_some() && mapped.is_none() && *flag_unknown {
             rows.flag(row, &format!("unknown:{}", def.display_name()));
         }
-        let own = value.filter(|_| !*only_mapped && mapped.is_none());
+        let unmapped = value.filter(|_| !*only_mapped && mapped.is_none());
         // The format applies to strings, not to JSON numbers.
         let format = format.as_ref().filter(|format| number.is_none() || format.is_conversion());
-        match own.map(|own| canonicalize(format, own)).transpose() {
-            Ok(own) => out.append_option(mapped.or(own.as_deref()).or(otherwise.as_deref())),
-            Err(_) if own.is_some_and(lenient::is_null_marker) => out.append_null(),
-            Err(_) if !rows.is_lossy(row) && own.and_then(parse::non_finite).is_some() => {
-                out.append_option(own)
+        match unmapped.map(|text| canonicalize(format, text)).transpose() {
+            Ok(canonical) => out.append_option(mapped.or(canonical.as_deref()).or(otherwise.as_deref())),
+            Err(_) if unmapped.is_some_and(lenient::is_null_marker) => out.append_null(),
+            Err(_) if !rows.is_lossy(row) && unmapped.and_then(parse::non_finite).is_some() => {
+                out.append_option(unmapped)
             }
             // A source with more places than the field can write small values as 0E-8.
-            Err(_) if def.on_error == OnError::Round && own.is_some_and(has_exponent) => {
-                out.append_option(own)
+            Err(_) if def.on_error == OnError::Round && unmapped.is_some_and(has_exponent) => {
+                out.append_option(unmapped)
             }
             Err((reason, why)) => {
-                report_parse_error(row, own.unwrap_or_default(), def, rows, reason, why);
+                report_parse_error(row, unmapped.unwrap_or_default(), def, rows, reason, why);
                 out.append_null();
             }
         }

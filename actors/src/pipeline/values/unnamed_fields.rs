@@ -51,9 +51,9 @@ pub struct Extra {
 impl Extra {
     /// Creates a collector for an entity.
     pub fn new(entity: &Entity) -> Self {
-        let mut known = Known::default();
-        known.add_alternatives(entity.key());
-        entity.key_and().iter().for_each(|path| known.add_alternatives(path));
+        let mut known_fields = Known::default();
+        known_fields.add_alternatives(entity.key());
+        entity.key_and().iter().for_each(|path| known_fields.add_alternatives(path));
         let scope = match entity.scope() {
             lakewright_storage::pack::KeyScope::Path(p) => Some(p),
             lakewright_storage::pack::KeyScope::Connector => None,
@@ -67,14 +67,14 @@ impl Extra {
             .chain(entity.operation().map(|o| &o.path))
             .chain(entity.only().map(|o| &o.path))
         {
-            known.add_alternatives(path);
+            known_fields.add_alternatives(path);
         }
         for field in entity.fields() {
             match &field.source {
                 FieldSource::Path(path, _) if field.kind == FieldType::Json => {
-                    path.alternatives().for_each(|way| known.add_whole(way.field_names()));
+                    path.alternatives().for_each(|way| known_fields.add_whole(way.field_names()));
                 }
-                FieldSource::Path(path, _) => known.add_alternatives(path),
+                FieldSource::Path(path, _) => known_fields.add_alternatives(path),
                 _ => {}
             }
         }
@@ -83,15 +83,15 @@ impl Extra {
             | RuleCheck::Absent(path, _)
             | RuleCheck::InCurrency(path, ..) = &rule.check
             {
-                known.add_alternatives(path);
+                known_fields.add_alternatives(path);
             }
         }
         for path in entity.known() {
-            known.add_whole(path.field_names());
+            known_fields.add_whole(path.field_names());
         }
-        let folded = known.0.keys().map(|name| (fold_name(name), name.clone())).collect();
-        known.add_whole([METADATA_MEMBER].into_iter());
-        Self { known, folded, shapes: HashMap::new() }
+        let folded = known_fields.0.keys().map(|name| (fold_name(name), name.clone())).collect();
+        known_fields.add_whole([METADATA_MEMBER].into_iter());
+        Self { known: known_fields, folded, shapes: HashMap::new() }
     }
 
     /// Returns a record's unknown fields as JSON. `shape` is the cache key.
@@ -111,7 +111,7 @@ impl Extra {
 /// `folded_names` count as known unless the exact name is also present.
 fn unknown(
     object: &str,
-    known: &Known,
+    known_fields: &Known,
     folded_names: Option<&HashMap<String, String>>,
 ) -> Option<String> {
     let fields: BTreeMap<String, &RawValue> = serde_json::from_str(object).ok()?;
@@ -123,7 +123,7 @@ fn unknown(
         out.push_str(value);
     };
     for (name, value) in &fields {
-        match known.0.get(name) {
+        match known_fields.0.get(name) {
             None => {
                 // The scanner accepts an alias only if it is unique and scalar.
                 let means = |name: &str| folded_names.and_then(|names| names.get(&fold_name(name)));

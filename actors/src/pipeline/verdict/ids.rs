@@ -25,8 +25,8 @@ pub fn of(
     for (row, key) in keys.iter().enumerate() {
         bytes.clear();
         if let Some(scopes) = scopes {
-            let own = if scopes.is_valid(row) { scopes.value(row) } else { scope };
-            put(own.as_bytes(), &mut bytes);
+            let row_scope = if scopes.is_valid(row) { scopes.value(row) } else { scope };
+            put(row_scope.as_bytes(), &mut bytes);
         }
         put(key.unwrap_or_default().as_bytes(), &mut bytes);
         hashes.push(&bytes);
@@ -65,9 +65,9 @@ mod tests {
             let keys = StringArray::from_iter_values(rows.iter().map(|row| &row.1));
             let ids = super::of(tenant, "Order", &scope, has_scopes.then_some(&scopes), &keys)?;
             prop_assert_eq!(ids.len(), rows.len());
-            for (row, (own, key)) in rows.iter().enumerate() {
-                let own = own.as_ref().filter(|_| has_scopes).unwrap_or(&scope);
-                let expected = record_id(tenant, "Order", own, key, &mut Vec::new());
+            for (row, (row_scope, key)) in rows.iter().enumerate() {
+                let row_scope = row_scope.as_ref().filter(|_| has_scopes).unwrap_or(&scope);
+                let expected = record_id(tenant, "Order", row_scope, key, &mut Vec::new());
                 prop_assert_eq!(ids.value(row), expected.as_slice());
             }
         }

@@ -25,7 +25,7 @@ pub fn of(entity: &Entity, r: &Records<'_>) -> Option<StringArray> {
         let lacks = missing_names(entity, &names(r.format.value(row), r.json.value(row)))?;
         return Some(StringArray::new_repeated(lacks, r.json.len()));
     }
-    let mut known: HashMap<(&str, u64), Option<String>> = HashMap::new();
+    let mut missing_by_file: HashMap<(&str, u64), Option<String>> = HashMap::new();
     let mut last: Option<((&str, u64), Option<String>)> = None;
     let mut any = false;
     let lacks: StringArray = (0..r.json.len())
@@ -39,14 +39,14 @@ pub fn of(entity: &Entity, r: &Records<'_>) -> Option<StringArray> {
             }
             let file = (format, shape);
             if last.as_ref().is_none_or(|(of, _)| *of != file) {
-                let found = known
+                let missing = missing_by_file
                     .entry(file)
                     .or_insert_with(|| missing_names(entity, &names(format, r.json.value(row))));
-                last = Some((file, found.clone()));
+                last = Some((file, missing.clone()));
             }
-            let found = last.as_ref().and_then(|(_, lacks)| lacks.clone());
-            any |= found.is_some();
-            found
+            let missing = last.as_ref().and_then(|(_, lacks)| lacks.clone());
+            any |= missing.is_some();
+            missing
         })
         .collect();
     any.then_some(lacks)
@@ -88,19 +88,19 @@ fn missing_names(entity: &Entity, names: &HashSet<String>) -> Option<String> {
 
 /// Returns the entity, file name and missing columns of each incomplete file.
 pub fn files(output: &PipelineOutput) -> BTreeSet<(String, String, String)> {
-    let mut found = BTreeSet::new();
+    let mut files = BTreeSet::new();
     let locations = output.bronze.column_by_name("_location");
-    let Some(locations) = locations.and_then(|l| l.as_string_opt::<i32>()) else { return found };
+    let Some(locations) = locations.and_then(|l| l.as_string_opt::<i32>()) else { return files };
     let offsets = |rows: &RecordBatch, name: &str| -> Option<Int64Array> {
         Some(rows.column_by_name(name)?.as_primitive_opt::<Int64Type>()?.clone())
     };
-    let Some(all) = offsets(&output.bronze, "_offset") else { return found };
+    let Some(all) = offsets(&output.bronze, "_offset") else { return files };
     for entity in &output.entities {
         let Some(missing) = &entity.missing else { continue };
-        let Some(own) = offsets(&entity.rows, "_address_offset") else { continue };
+        let Some(row_offsets) = offsets(&entity.rows, "_address_offset") else { continue };
         let mut last = None;
         for row in (0..missing.len()).filter(|row| missing.is_valid(*row)) {
-            let at = (own.value(row) - all.value(0)) as usize;
+            let at = (row_offsets.value(row) - all.value(0)) as usize;
             if locations.is_null(at) {
                 continue;
             }
@@ -108,10 +108,10 @@ pub fn files(output: &PipelineOutput) -> BTreeSet<(String, String, String)> {
             let file = location.rsplit_once('@').map_or(location, |(file, _)| file);
             let item = (file, missing.value(row));
             if last != Some(item) {
-                found.insert((entity.entity.clone(), file.to_owned(), item.1.to_owned()));
+                files.insert((entity.entity.clone(), file.to_owned(), item.1.to_owned()));
                 last = Some(item);
             }
         }
     }
-    found
+    files
 }

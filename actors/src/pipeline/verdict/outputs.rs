@@ -65,8 +65,8 @@ pub fn quality(
     if checked.state.absent() == 0 {
         return Ok(rows);
     }
-    let ours: BooleanArray = (0..n).map(|row| Some(!checked.state.is_absent(row))).collect();
-    filter_record_batch(&rows, &ours)
+    let is_present: BooleanArray = (0..n).map(|row| Some(!checked.state.is_absent(row))).collect();
+    filter_record_batch(&rows, &is_present)
 }
 
 /// The payload of a rejected record.

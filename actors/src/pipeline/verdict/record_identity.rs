@@ -89,20 +89,20 @@ fn untrimmed_keys(
         true => entity.key_paths().map(Path::primary_text).collect::<Vec<_>>().join(",") + "=",
         false => String::new(),
     };
-    let own = match parts.as_slice() {
+    let computed_keys = match parts.as_slice() {
         _ if entity.is_per_record() => record_keys(r),
         [only] if prefix.is_empty() => only.clone(),
         parts => composite_keys(r, &prefix, parts)?,
     };
-    let Some(supplied) = r.keys else { return Ok(own) };
+    let Some(supplied) = r.keys else { return Ok(computed_keys) };
     // An absence marker has no fields, so its supplied key always applies.
     let is_marker = |row: usize| r.operations.is_some_and(|o| o[row] == RecordOperation::Absent);
     let keys = supplied.iter().enumerate().map(|(row, supplied)| match supplied {
         Some(key) if is_marker(row) => Some(rule.marker(key, &prefix)),
-        Some(key) if !entity.is_rekeyed() && (!rule.ignores(key) || is_blank(&own, row)) => {
+        Some(key) if !entity.is_rekeyed() && (!rule.ignores(key) || is_blank(&computed_keys, row)) => {
             Some(Cow::Borrowed(key))
         }
-        _ => own.is_valid(row).then(|| Cow::Borrowed(own.value(row))),
+        _ => computed_keys.is_valid(row).then(|| Cow::Borrowed(computed_keys.value(row))),
     });
     Ok(keys.collect())
 }
@@ -245,7 +245,7 @@ pub fn versions(
         }
         _ => {}
     }
-    let own = match entity.version() {
+    let version_field = match entity.version() {
         Some((path, kind)) => Some((path, kind, texts(r.decoded, path)?)),
         None => None,
     };
@@ -263,7 +263,7 @@ pub fn versions(
         if let Some(supplied) = supplied.filter(|v| !ignores_scans || *v > MAX_SCAN) {
             return supplied;
         }
-        let Some((path, kind, text)) = &own else { return context.scan };
+        let Some((path, kind, text)) = &version_field else { return context.scan };
         let value = if text.is_valid(row) { text.value(row) } else { "" };
         // A text column keeps null words, but they are not versions.
         let value = if !rows.is_lossy(row) && is_null_word(value) { "" } else { value };

@@ -32,12 +32,12 @@ fn new_node_receives_its_share_gradually() {
 #[test]
 fn node_failure_redistributes_only_its_units_in_one_round() {
     let mut problem = busy(nodes(0..10));
-    let own: Vec<UnitId> =
+    let units_of_node: Vec<UnitId> =
         problem.units.iter().filter(|u| u.at == Some(NodeId(4))).map(|u| u.id).collect();
     problem.nodes[4].takes_work = false;
     let (after, rounds) = settle(problem, 100);
     assert_eq!(rounds.len(), 1);
-    assert_eq!(moved(&rounds).iter().map(|m| m.0).collect::<Vec<_>>(), own);
+    assert_eq!(moved(&rounds).iter().map(|m| m.0).collect::<Vec<_>>(), units_of_node);
     assert!(moved(&rounds).iter().map(|m| m.1).collect::<BTreeSet<_>>().len() >= 5);
     assert!(gap(&after) <= TOLERANCE);
 }

@@ -157,7 +157,7 @@ pub(super) async fn rebuild_some_keys(
     // This may have to read Bronze, so merges continue meanwhile.
     let Some(mut scope) = earlier.scope().await? else { return Ok(None) };
 
-    let held = services.rebuilds.hold(requested.id).await;
+    let rebuild_lock = services.rebuilds.hold(requested.id).await;
     let (table, live) = read_unchanged(services, requested)?;
     let mut context = rebuild_context(services, &table, &live, revision)?;
     let current = Selection::of(services, &table, &pack, revision).await?;
@@ -175,11 +175,11 @@ pub(super) async fn rebuild_some_keys(
     job.scope = Some(scope);
     job.follow(live.watermark).await?;
     let Some(scope) = job.scope.take() else { return Ok(None) };
-    let (made, _) = job.rebuild.finish().await?;
-    let Some(patch) = scope.patch(&context, &live, &made).await? else { return Ok(None) };
+    let (rebuilt, _) = job.rebuild.finish().await?;
+    let Some(patch) = scope.patch(&context, &live, &rebuilt).await? else { return Ok(None) };
     let Job { pack, rejected, progress: Progress { records, .. }, .. } = job;
-    let built = Built { table, pack, context, live, made, patch: Some(patch), rejected, records };
-    Ok(Some((held, built)))
+    let built = Built { table, pack, context, live, made: rebuilt, patch: Some(patch), rejected, records };
+    Ok(Some((rebuild_lock, built)))
 }
 
 /// Reads a table under its lock, unless its owner or its request has changed.
@@ -210,9 +210,9 @@ async fn swap_in(
     transaction: Option<RunId>,
     children: &mut Children,
 ) -> Result<(), WorkError> {
-    let own = built.stage(services).await?;
+    let staged = built.stage(services).await?;
     let (_held, children) = children.stage().await?;
-    own.swap(services, transaction, children).await
+    staged.swap(services, transaction, children).await
 }
 
 /// A table, its bucket and its transaction.
@@ -225,9 +225,9 @@ fn when_merged(view: &View<'_>, table: TableId) -> Result<Option<Start>, Error> 
     let open = view.transaction_on(record.tenant_id, &record.name)?;
     let upto =
         open.as_ref().and_then(|open| Some(open.revision.as_ref()?.upto)).unwrap_or_default();
-    for own in [&record].into_iter().chain(&view.revised_children(&record)?) {
-        if view.previous::<Queue>(&own.id, &(own.id, upto))?.is_some() || view.is_repairing(own)? {
-            return require_index(view, own).map(|()| None);
+    for family_table in [&record].into_iter().chain(&view.revised_children(&record)?) {
+        if view.previous::<Queue>(&family_table.id, &(family_table.id, upto))?.is_some() || view.is_repairing(family_table)? {
+            return require_index(view, family_table).map(|()| None);
         }
     }
     Ok(Some((record, read_from(view, table)?.1, open)))
@@ -282,9 +282,9 @@ pub async fn rebuild_lost_table(
     }
     job.follow(state.watermark).await?;
     services.rebuilds.set_progress(job.table.id, None);
-    let (made, _) = job.rebuild.finish().await?;
+    let (rebuilt, _) = job.rebuild.finish().await?;
     let Job { pack, rejected, progress: Progress { records, .. }, .. } = job;
-    let built = Built { table, pack, context, live: state, made, patch: None, rejected, records };
+    let built = Built { table, pack, context, live: state, made: rebuilt, patch: None, rejected, records };
     built.swap_without_changes(services).await
 }
 
@@ -365,7 +365,7 @@ impl Job {
         revision: Option<&Revision>,
     ) -> Result<Self, WorkError> {
         let reason =
-            table.pending_rebuild.as_ref().map(|own| own.reason.clone()).unwrap_or_default();
+            table.pending_rebuild.as_ref().map(|pending| pending.reason.clone()).unwrap_or_default();
         tracing::info!(table = table.name, reason, pack, "rebuilding table from Bronze");
         let context = rebuild_context(services, &table, &state, revision)?;
         let parsed = services.packs.pack(&services.catalog, pack)?;
@@ -433,13 +433,13 @@ impl Job {
     #[boxed]
     pub async fn finish(mut self) -> Result<(OwnedMutexGuard<()>, Built), WorkError> {
         let services = &Arc::clone(&self.services);
-        let held = services.rebuilds.hold(self.table.id).await;
+        let rebuild_lock = services.rebuilds.hold(self.table.id).await;
         let (table, live) = read_unchanged(services, &self.table)?;
         self.follow(live.watermark).await?;
-        let (mut made, _) = self.rebuild.finish().await?;
-        made.watermark = live.watermark.max(self.missed);
+        let (mut rebuilt, _) = self.rebuild.finish().await?;
+        rebuilt.watermark = live.watermark.max(self.missed);
         let Self { pack, context, rejected, progress: Progress { records, .. }, .. } = self;
-        Ok((held, Built { table, pack, context, live, made, patch: None, rejected, records }))
+        Ok((rebuild_lock, Built { table, pack, context, live, made: rebuilt, patch: None, rejected, records }))
     }
 
     /// Merges all commits up to the watermark, and any that the table has missed, and returns their

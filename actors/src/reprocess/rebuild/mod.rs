@@ -68,11 +68,11 @@ pub async fn watch(services: Arc<Services>) {
     let mut failed: HashMap<TableId, (Instant, i64)> = HashMap::new();
     // Whether a transaction waits for each running rebuild, and its tenant.
     let mut running: HashMap<TableId, (bool, TenantId)> = HashMap::new();
-    let mut known = ByTenant::default();
+    let mut cache = ByTenant::default();
     let mut jobs = FuturesUnordered::new();
     loop {
         changed.borrow_and_update();
-        let wanted = wanted(&services, &mut known).unwrap_or_else(|e| {
+        let wanted = wanted(&services, &mut cache).unwrap_or_else(|e| {
             tracing::warn!(error = %e, "failed to list pending rebuilds");
             Vec::new()
         });
@@ -153,8 +153,8 @@ async fn attempt(services: &Arc<Services>, table: Table, is_reported: bool) -> (
 }
 
 /// Returns the pending rebuilds of tables that this node merges, since the table lock is local.
-fn wanted(services: &Services, known: &mut ByTenant<Vec<Table>>) -> Result<Vec<Table>, WorkError> {
-    known.refresh(&services.catalog.view(), |view, id, _| {
+fn wanted(services: &Services, cache: &mut ByTenant<Vec<Table>>) -> Result<Vec<Table>, WorkError> {
+    cache.refresh(&services.catalog.view(), |view, id, _| {
         let mut wanted = Vec::new();
         for (_, table) in view.scan::<Tables>(&(id, Layer::Silver))? {
             if table.pending_rebuild.is_some() && view.merges(services.node, table.id)? {
@@ -163,7 +163,7 @@ fn wanted(services: &Services, known: &mut ByTenant<Vec<Table>>) -> Result<Vec<T
         }
         Ok((!wanted.is_empty()).then_some(wanted))
     })?;
-    Ok(known.all().values().flatten().cloned().collect())
+    Ok(cache.all().values().flatten().cloned().collect())
 }
 
 async fn raise_rebuild_failed(services: &Services, table: &Table, e: &WorkError) {
@@ -200,8 +200,8 @@ pub fn failure(view: &View<'_>, table: &Table) -> Result<Option<String>, Error> 
     let first = (table.tenant_id, since as u64);
     let last = (table.tenant_id, u64::MAX);
     let mut alerts = view.between::<Alerts>(&first, &last, usize::MAX)?.into_iter();
-    let found = alerts.find(|(_, alert)| alert.kind == kind && alert.subject == table.name);
-    Ok(found.map(|(_, alert)| alert.message))
+    let latest = alerts.find(|(_, alert)| alert.kind == kind && alert.subject == table.name);
+    Ok(latest.map(|(_, alert)| alert.message))
 }
 
 /// Waits until a table no longer awaits a rebuild. Fails if that rebuild has failed.

@@ -65,7 +65,7 @@ impl RejectedRecords {
         if services.catalog.view().get::<Packs>(&before.to_owned())?.is_none() {
             return Ok(());
         }
-        let mut known = RoaringTreemap::new();
+        let mut already_rejected = RoaringTreemap::new();
         let mut taken = Ok(());
         let validators = [services.packs.pack(&services.catalog, before)?];
         revalidate_all(
@@ -76,13 +76,13 @@ impl RejectedRecords {
             |outputs| {
                 for output in &outputs {
                     taken = std::mem::replace(&mut taken, Ok(()))
-                        .and_then(|()| rejected_in(output, &table.subject, &mut known));
+                        .and_then(|()| rejected_in(output, &table.subject, &mut already_rejected));
                 }
             },
         )
         .await?;
         taken?;
-        let new = offsets - known;
+        let new = offsets - already_rejected;
         if new.is_empty() {
             return Ok(());
         }

@@ -23,11 +23,11 @@ use super::rejected::RejectedRecords;
 use crate::error::WorkError;
 use crate::services::Services;
 
-/// Writes the change rows from a table's live rows to those `made` in `context`.
+/// Writes the change rows from a table's live rows to those `rebuilt` in `context`.
 pub(crate) async fn differences(
     table: Option<&Table>,
     context: &SilverContext,
-    (live, made): (&BucketState, &BucketState),
+    (live, rebuilt): (&BucketState, &BucketState),
     patch: Option<&Patch>,
     sorting: &SilverContext,
 ) -> StorageResult<(Differences, Vec<DataFile>)> {
@@ -42,10 +42,10 @@ pub(crate) async fn differences(
     let mut readable = live.clone();
     readable.files.retain(|file| !context.lost_files.contains(&file.id));
     let live = Side { context: &before, state: &readable };
-    let made = Side { context: &after, state: made };
+    let rebuilt = Side { context: &after, state: rebuilt };
     match patch {
-        Some(patch) => patch.write_differences(live, made, sorting).await,
-        None => write_differences(live, made, sorting, &mut |_, _| ()).await,
+        Some(patch) => patch.write_differences(live, rebuilt, sorting).await,
+        None => write_differences(live, rebuilt, sorting, &mut |_, _| ()).await,
     }
 }
 
@@ -159,8 +159,8 @@ impl Staged {
     ) -> Result<(), WorkError> {
         self.propose(services, transaction, &children).await?;
         crash::point("rebuild.swap.after");
-        for own in [self].into_iter().chain(children) {
-            let Self { table, effect, records, refused, is_partial: partial, .. } = own;
+        for staged in [self].into_iter().chain(children) {
+            let Self { table, effect, records, refused, is_partial: partial, .. } = staged;
             let Effect { inserted, updated, deleted, unchanged, .. } = effect;
             let name = &table.name;
             let rows = inserted + updated + unchanged;
@@ -183,7 +183,7 @@ impl Staged {
         let Some(id) = transaction else {
             return Ok(services.catalog.propose("node", Command::Rebuild(swap)).await.map(drop)?);
         };
-        let others = Vec::from_iter(children.iter().map(|own| own.command.clone()));
+        let others = Vec::from_iter(children.iter().map(|child| child.command.clone()));
         let step = match others.is_empty() {
             true => OperationStep::Swap(swap, self.effect),
             false => OperationStep::SwapWithChildren(swap, self.effect, others),

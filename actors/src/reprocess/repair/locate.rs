@@ -105,8 +105,8 @@ fn outside_tables(
 ) -> Result<Option<Expected>, Error> {
     Ok(match kind {
         _ if is_iceberg(kind) => {
-            let found = publication_of(view, damage.tenant, &damage.path)?;
-            found.filter(|of| of.announced.is_some()).map(|of| {
+            let publication = publication_of(view, damage.tenant, &damage.path)?;
+            publication.filter(|of| of.announced.is_some()).map(|of| {
                 damage.table = of.table;
                 damage.contents = Contents::Publication;
                 Expected::Present
@@ -145,9 +145,9 @@ async fn in_tables(
             continue;
         }
         damage.table = table.id;
-        let found = in_catalog(&services.catalog.view(), &table, id, damage)?;
-        if found.is_some() {
-            return Ok(found);
+        let located = in_catalog(&services.catalog.view(), &table, id, damage)?;
+        if located.is_some() {
+            return Ok(located);
         }
         let manifests = services.catalog.view().scan::<Manifests>(&table.id)?;
         for (_, manifest) in manifests {

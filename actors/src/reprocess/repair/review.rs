@@ -43,12 +43,12 @@ pub(super) async fn watch(services: &Services) {
         let any = services
             .wait_for(|view| Ok(Some(view.all::<Damages>()?).filter(|all| !all.is_empty())));
         let all = any.await.unwrap_or_default();
-        let mut known = std::mem::take(&mut probes);
+        let mut earlier_probes = std::mem::take(&mut probes);
         for (_, damage) in all {
             if !services.is_home(damage.tenant) {
                 continue;
             }
-            let mut probe = known.remove(&damage.path).unwrap_or_default();
+            let mut probe = earlier_probes.remove(&damage.path).unwrap_or_default();
             if let Err(e) = review(services, &damage, &mut probe).await {
                 tracing::debug!(path = damage.path, error = %e, "cannot review a damaged object");
             }
@@ -79,8 +79,8 @@ async fn review(services: &Services, damage: &Damage, probe: &mut Probe) -> Resu
     let mut loss = None;
     let is_resolved = if damage.contents == Contents::Publication {
         // Recording the damage withdrew the table.
-        let found = publication_of(&services.catalog.view(), damage.tenant, &damage.path)?;
-        found.is_none_or(|publication| publication.announced.is_some())
+        let of_path = publication_of(&services.catalog.view(), damage.tenant, &damage.path)?;
+        of_path.is_none_or(|publication| publication.announced.is_some())
     } else if let Some(object) = locate(services, &damage.path).await? {
         // The current day of a mart becomes history at midnight.
         loss.clone_from(&object.damage.loss);

@@ -45,9 +45,9 @@ pub(crate) fn objects(state: &BucketState) -> BTreeMap<String, u64> {
 }
 
 fn damaged(services: &Services, table: &Table) -> Result<Vec<Damage>, Error> {
-    let mut found = services.catalog.view().damage_to(table)?;
-    found.retain(|damage| damage.contents == Contents::Silver);
-    Ok(found)
+    let mut damages = services.catalog.view().damage_to(table)?;
+    damages.retain(|damage| damage.contents == Contents::Silver);
+    Ok(damages)
 }
 
 /// Returns the damaged tables that this node merges, since the table lock is local.
@@ -348,9 +348,9 @@ impl Replay<'_> {
                 doubt = Some("rows may have values from records that Bronze no longer has".into());
             }
         }
-        let (made, _) = rebuild.finish().await?;
+        let (rebuilt, _) = rebuild.finish().await?;
         Ok(Reproduction {
-            made: BucketState { watermark: live.watermark, ..made },
+            made: BucketState { watermark: live.watermark, ..rebuilt },
             doubt,
             lacks_records,
         })

@@ -21,7 +21,7 @@ impl Addresses {
     }
 
     pub fn is_subset(&self, other: &Self) -> bool {
-        self.0.iter().all(|(shard, own)| other.0.get(shard).is_some_and(|all| own.is_subset(all)))
+        self.0.iter().all(|(shard, offsets)| other.0.get(shard).is_some_and(|all| offsets.is_subset(all)))
     }
 
     pub fn insert(&mut self, address: RecordAddress) {
@@ -37,11 +37,11 @@ impl Addresses {
 
     /// Returns the parts of a shard's (first, count) ranges that are in the set.
     pub fn among(&self, shard: ShardId, offsets: &[(u64, u64)]) -> Vec<(u64, u64)> {
-        let Some(own) = self.0.get(&shard) else { return Vec::new() };
+        let Some(shard_offsets) = self.0.get(&shard) else { return Vec::new() };
         let mut wanted = RoaringTreemap::new();
         for (first, count) in offsets {
             wanted.insert_range(*first..first + count);
         }
-        ranges(&Vec::from_iter(wanted & own))
+        ranges(&Vec::from_iter(wanted & shard_offsets))
     }
 }

@@ -72,14 +72,14 @@ impl<'a> Affected<'a> {
         Self { services, table, old, alteration, spares: HashMap::new() }
     }
 
-    /// Adds the affected records among a commit's `offsets` to `found`, or leaves them to a search
-    /// for `invalid` ones.
+    /// Adds the affected records among a commit's `offsets` to `addresses`, or leaves them to a
+    /// search for `invalid` ones.
     pub async fn find(
         &mut self,
         commit: &BronzeCommit,
         offsets: &[(u64, u64)],
         invalid: &mut Search<'_>,
-        found: &mut Addresses,
+        addresses: &mut Addresses,
     ) -> Result<(), WorkError> {
         if self.alteration.is_empty() {
             return Ok(());
@@ -92,7 +92,7 @@ impl<'a> Affected<'a> {
         let mut outcome = Ok(());
         let inspect = |outputs: Vec<PipelineOutput>| {
             if outcome.is_ok() {
-                outcome = self.inspect(commit.shard, &outputs[0], found);
+                outcome = self.inspect(commit.shard, &outputs[0], addresses);
             }
         };
         revalidate_all(
@@ -125,9 +125,9 @@ impl<'a> Affected<'a> {
         &self,
         shard: ShardId,
         output: &PipelineOutput,
-        found: &mut Addresses,
+        addresses: &mut Addresses,
     ) -> Result<(), WorkError> {
-        let mut add = |offset: i64| found.insert(RecordAddress { shard, offset: offset as u64 });
+        let mut add = |offset: i64| addresses.insert(RecordAddress { shard, offset: offset as u64 });
         for offset in output.dead_letters["address_offset"].as_primitive::<Int64Type>().values() {
             add(*offset);
         }

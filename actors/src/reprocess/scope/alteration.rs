@@ -142,7 +142,7 @@ impl Alteration {
                 // An ignored field does not reach `_extra`, but its other readers may have used the
                 // column's format.
                 let is_ignored = |way: &Path| {
-                    new.known().iter().any(|known| known.0 == way.0)
+                    new.known().iter().any(|known_path| known_path.0 == way.0)
                         && !is_read
                             .iter()
                             .any(|read| overlap(&source_field(read), &source_field(way)))
@@ -167,11 +167,11 @@ impl Alteration {
             }
             me.fields.extend(path.alternatives().map(source_field));
         }
-        for (own, other, read) in [(old, new, &is_read), (new, old, &was_read)] {
+        for (entity, other, read) in [(old, new, &is_read), (new, old, &was_read)] {
             let is_covered = |path: &Path| {
                 other.known().contains(path) || read.iter().any(|way| way.0 == path.0)
             };
-            me.fields.extend(own.known().iter().filter(|path| !is_covered(path)).map(source_field));
+            me.fields.extend(entity.known().iter().filter(|path| !is_covered(path)).map(source_field));
         }
         Some(me)
     }
@@ -197,9 +197,9 @@ impl Alteration {
     pub fn spares_plain_records(&self, first: &Entity) -> bool {
         let was_checked = |column: &FieldDef| {
             let Some(path) = path_of(column) else { return false };
-            let alike = first.fields().iter().filter(|own| conversion(own) == conversion(column));
-            let checked = alike.filter_map(path_of).find(|own| extends(own, path));
-            let mut unchecked = path.alternatives().skip(checked.map_or(0, |own| own.1.len() + 1));
+            let alike = first.fields().iter().filter(|field| conversion(field) == conversion(column));
+            let checked = alike.filter_map(path_of).find(|checked_path| extends(checked_path, path));
+            let mut unchecked = path.alternatives().skip(checked.map_or(0, |checked_path| checked_path.1.len() + 1));
             unchecked.all(|way| !absorbs(first, &source_field(way)))
         };
         self.shows_fields(first) && self.columns.iter().all(was_checked)
@@ -249,8 +249,8 @@ mod tests {
             let names = old.fields().iter().map(|field| field.name.clone());
             let mut successors: Successors = names.map(|name| (name.clone(), Some(name))).collect();
             successors.insert("a".to_owned(), successor.map(str::to_owned));
-            let found = Alteration::between(&old, &entity(column), &successors);
-            assert_eq!(found.map(|found| found.spares_plain_records(&old)), expected, "{column}");
+            let alteration = Alteration::between(&old, &entity(column), &successors);
+            assert_eq!(alteration.map(|alteration| alteration.spares_plain_records(&old)), expected, "{column}");
         }
     }
 }

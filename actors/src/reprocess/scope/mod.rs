@@ -91,9 +91,9 @@ impl Scope {
         &self,
         context: &SilverContext,
         live: &BucketState,
-        made: &BucketState,
+        rebuilt: &BucketState,
     ) -> Result<Option<Patch>, WorkError> {
-        let patch = Patch::of(context, live, made, self.keys.clone()).await?;
+        let patch = Patch::of(context, live, rebuilt, self.keys.clone()).await?;
         let is_complete = patch.sources.iter().all(|source| {
             self.records.contains(*source)
                 && self.replaceable.as_ref().is_none_or(|records| records.contains(*source))
@@ -286,7 +286,7 @@ impl Change<'_> {
                 continue;
             }
             let mut affected = match altered.remove(&hash) {
-                Some(known) => known,
+                Some(cached) => cached,
                 None => match Alteration::between(old.entity(), new.entity(), &successors) {
                     Some(alteration) => Affected::new(services, table, old, alteration),
                     None => return Ok(None),
@@ -399,14 +399,14 @@ pub(crate) async fn read_differently(
         return Ok(None);
     };
     let mut affected = Affected::new(services, table, old, alteration);
-    let mut found = Addresses::default();
+    let mut addresses = Addresses::default();
     let mut invalid = Search::new(services, table).await?;
     let mut commits = Commits::of(services, table)?;
     let withdrawn = services.catalog.view().withdrawn_from(table)?;
     while let Some(commit) = commits.next().await? {
         let offsets = withdrawn.exclude(commit.shard, &offsets_of(&commit));
-        affected.find(&commit, &offsets, &mut invalid, &mut found).await?;
+        affected.find(&commit, &offsets, &mut invalid, &mut addresses).await?;
     }
-    invalid.run(Wanted::Invalid, &mut found, u64::MAX).await?;
-    Ok(Some(found))
+    invalid.run(Wanted::Invalid, &mut addresses, u64::MAX).await?;
+    Ok(Some(addresses))
 }

@@ -104,11 +104,11 @@ impl<'a> Search<'a> {
         true
     }
 
-    /// Adds the wanted records to `found`, and stops once that has more than `limit`.
+    /// Adds the wanted records to `addresses`, and stops once that has more than `limit`.
     pub async fn run(
         mut self,
         wanted: Wanted,
-        found: &mut Addresses,
+        addresses: &mut Addresses,
         limit: u64,
     ) -> Result<(), WorkError> {
         self.files.retain(|entry| {
@@ -116,7 +116,7 @@ impl<'a> Search<'a> {
             self.versions.rank(last) > self.versions.rank(first.saturating_sub(1))
         });
         let mut tasks = JoinSet::new();
-        while found.count() <= limit {
+        while addresses.count() <= limit {
             while tasks.len() < CONCURRENCY {
                 let Some(entry) = self.files.pop() else { break };
                 let store = self.services.store.clone();
@@ -126,7 +126,7 @@ impl<'a> Search<'a> {
             let Some(done) = tasks.join_next().await else { break };
             for address in done.map_err(|e| WorkError::restart(e.to_string()))?? {
                 if self.records.contains(address) {
-                    found.insert(address);
+                    addresses.insert(address);
                 }
             }
         }
@@ -146,9 +146,9 @@ async fn search_file(
         Wanted::Invalid => reader.read_false("is_valid", Some(&columns)).await?,
         Wanted::Keys(keys) => reader.read_texts("source_key", keys, Some(&columns)).await?,
     };
-    let mut found = Vec::new();
+    let mut addresses = Vec::new();
     while let Some(batch) = batches.try_next().await? {
-        found.extend(results_of(&batch, &entity).map(|(_, address)| address));
+        addresses.extend(results_of(&batch, &entity).map(|(_, address)| address));
     }
-    Ok(found)
+    Ok(addresses)
 }

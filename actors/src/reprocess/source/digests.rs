@@ -59,7 +59,7 @@ pub(super) struct Digests {
     /// The count and checksum of each range, on each side.
     ranges: Vec<[(u64, u128); 2]>,
     rows: Sorter,
-    found: Comparison,
+    comparison: Comparison,
 }
 
 fn failed(e: impl Display) -> WorkError {
@@ -79,12 +79,12 @@ impl Digests {
             shards,
             ranges: vec![[(0, 0); 2]; Recopy::RANGES],
             rows: Sorter::new(spill_dir),
-            found: Comparison { table: entity.table().to_owned(), ..Comparison::default() },
+            comparison: Comparison { table: entity.table().to_owned(), ..Comparison::default() },
         })
     }
 
     pub fn table(&self) -> &str {
-        &self.found.table
+        &self.comparison.table
     }
 
     /// Returns the columns to read from Silver.
@@ -95,11 +95,11 @@ impl Digests {
     pub fn add_source(&mut self, output: &PipelineOutput) -> Result<(), WorkError> {
         if let Some(batch) = output.entities.iter().find(|batch| batch.entity == self.entity.name())
         {
-            self.found.losses.add_rows(&batch.rows);
-            self.found.rejected += batch.counts.rejected;
+            self.comparison.losses.add_rows(&batch.rows);
+            self.comparison.rejected += batch.counts.rejected;
             self.add(SOURCE, &batch.rows, |row| batch.operations[row] == RecordOperation::Upsert)?;
         }
-        self.found.losses.add_rejected(&self.entity, &output.dead_letters);
+        self.comparison.losses.add_rejected(&self.entity, &output.dead_letters);
         self.skip(&output.dead_letters)
     }
 
@@ -153,12 +153,12 @@ impl Digests {
     }
 
     pub fn compare(self) -> Result<Comparison, WorkError> {
-        let Self { ranges, rows, mut found, .. } = self;
+        let Self { ranges, rows, mut comparison, .. } = self;
         let total = |side: usize| ranges.iter().map(|range| range[side].0).sum::<u64>();
-        found.source_rows = total(SOURCE);
-        found.silver_rows = total(SILVER);
+        comparison.source_rows = total(SOURCE);
+        comparison.silver_rows = total(SILVER);
         if ranges.iter().all(|[source, silver]| source == silver) {
-            return Ok(found);
+            return Ok(comparison);
         }
         let mut sorted = rows.sorted().map_err(failed)?;
         let mut next = sorted.pop().map_err(failed)?;
@@ -174,14 +174,14 @@ impl Digests {
             if skipped.0 > 0 || source == silver {
                 continue;
             }
-            found.missing += source.0.saturating_sub(silver.0);
-            found.surplus += silver.0.saturating_sub(source.0);
-            found.changed += u64::from(source.0 == silver.0);
+            comparison.missing += source.0.saturating_sub(silver.0);
+            comparison.surplus += silver.0.saturating_sub(source.0);
+            comparison.changed += u64::from(source.0 == silver.0);
             let range = Recopy::range(key as u64);
-            if found.ranges.last() != Some(&range) {
-                found.ranges.push(range);
+            if comparison.ranges.last() != Some(&range) {
+                comparison.ranges.push(range);
             }
         }
-        Ok(found)
+        Ok(comparison)
     }
 }

@@ -70,8 +70,8 @@ impl Verification<'_> {
             };
             Error::new(code, format!("cannot verify stream {}: {e}", self.stream))
         })?;
-        let found = Box::pin(self.compare_after(Vec::new())).await?;
-        let ranges: BTreeSet<u16> = found.iter().flat_map(|table| &table.ranges).copied().collect();
+        let compared = Box::pin(self.compare_after(Vec::new())).await?;
+        let ranges: BTreeSet<u16> = compared.iter().flat_map(|table| &table.ranges).copied().collect();
         let after = match repairs && !ranges.is_empty() {
             true => Box::pin(self.compare_after(Vec::from_iter(ranges))).await?,
             false => Vec::new(),
@@ -81,7 +81,7 @@ impl Verification<'_> {
             let remaining = left.missing + left.changed + left.surplus;
             (table, remaining)
         };
-        Ok(found.into_iter().map(with_remaining).collect())
+        Ok(compared.into_iter().map(with_remaining).collect())
     }
 
     async fn compare_after(&self, ranges: Vec<u16>) -> Result<Vec<Comparison>, Error> {
@@ -107,10 +107,10 @@ impl Verification<'_> {
         let pipeline = Arc::new(packs.pipeline(catalog, &shard, run)?);
         let pack = packs.pack(catalog, pipeline.pack_hash())?;
         let replaced = catalog.view().replaced_shards(shard.id)?;
-        let own: Vec<i64> = replaced.iter().chain([&shard]).map(|s| s.id.0 as i64).collect();
+        let shard_ids: Vec<i64> = replaced.iter().chain([&shard]).map(|s| s.id.0 as i64).collect();
         let mut tables = Vec::new();
         for entity in pack.entities_for(self.stream) {
-            tables.push(Digests::new(entity, own.clone(), &options.spill_dir)?);
+            tables.push(Digests::new(entity, shard_ids.clone(), &options.spill_dir)?);
         }
         tables = self.scan_source(&shard, &pipeline, tables).await?;
         self.catch_up(Vec::new()).await?;

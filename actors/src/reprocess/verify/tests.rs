@@ -183,27 +183,27 @@ fn with_text(batch: &RecordBatch, name: &str, text: &str) -> RecordBatch {
 async fn detects_rows_that_differ_from_bronze() {
     let (w, _) = eventful().await;
     tamper(&w, |b| with_text(&b, "number", "forged")).await;
-    let found = w.verified().await.comparison;
-    assert_eq!(found.fault_count, 1, "{:?}", found.faults);
+    let comparison = w.verified().await.comparison;
+    assert_eq!(comparison.fault_count, 1, "{:?}", comparison.faults);
     assert!(
-        found.faults[0].starts_with("key \"k")
-            && found.faults[0].ends_with("differs from Bronze in number"),
+        comparison.faults[0].starts_with("key \"k")
+            && comparison.faults[0].ends_with("differs from Bronze in number"),
         "{:?}",
-        found.faults
+        comparison.faults
     );
     // A changed key causes one unexpected row and one missing row.
     tamper(&w, |b| with_text(&b, "_source_key", "nobody")).await;
-    let found = w.verified().await.comparison;
-    assert_eq!(found.fault_count, 2, "{:?}", found.faults);
+    let comparison = w.verified().await.comparison;
+    assert_eq!(comparison.fault_count, 2, "{:?}", comparison.faults);
     assert!(
-        found
+        comparison
             .faults
             .iter()
             .any(|f| f.contains("\"nobody\"") && f.ends_with("but not in the rebuild from Bronze")),
         "{:?}",
-        found.faults
+        comparison.faults
     );
-    assert!(found.faults.iter().any(|f| f.ends_with("but not in the table")), "{:?}", found.faults);
+    assert!(comparison.faults.iter().any(|f| f.ends_with("but not in the table")), "{:?}", comparison.faults);
     w.end().await;
 }
 

@@ -92,15 +92,15 @@ pub(crate) fn elsewhere(services: &Services, record: &Record) -> Option<String> 
 /// Keeps comparing a local folder while its runs are open, because files can arrive on any node.
 pub(crate) fn watch(services: &Arc<Services>, record: &Record) -> Option<AbortOnDropHandle<()>> {
     local_url(record)?;
-    let own = Arc::clone(services);
+    let task_services = Arc::clone(services);
     let record = record.clone();
     let compare = async move {
         let mut pause = COMPARE_EMPTY_EVERY;
         loop {
             tokio::time::sleep(pause).await;
-            let folder = build_here(&own, &record).and_then(|here| find(&own, &record, &here));
+            let folder = build_here(&task_services, &record).and_then(|here| find(&task_services, &record, &here));
             let compared = match folder {
-                Ok(Some(folder)) => folder.compare().await.map(|found| found.has_files),
+                Ok(Some(folder)) => folder.compare().await.map(|comparison| comparison.has_files),
                 Ok(None) => Ok(true),
                 Err(e) => Err(e),
             };
@@ -142,15 +142,15 @@ impl Folder {
 #[async_trait]
 impl Connector for Folder {
     async fn test(&self) -> Result<String, SourceError> {
-        let found = self.compare().await.map_err(retry)?;
-        let mut summary = match found.remote {
+        let comparison = self.compare().await.map_err(retry)?;
+        let mut summary = match comparison.remote {
             Some(node) => self.describe(node).await.map_err(retry)?.summary,
             None => self.here.test().await?,
         };
-        if !found.readers.is_empty() {
-            summary += &format!("; it is read on {}", names(&found.readers));
+        if !comparison.readers.is_empty() {
+            summary += &format!("; it is read on {}", names(&comparison.readers));
         }
-        if let Some(warning) = found.warning {
+        if let Some(warning) = comparison.warning {
             summary += &format!("; warning: {warning}");
         }
         Ok(summary)

@@ -67,14 +67,14 @@ pub(super) fn decide(sights: &BTreeMap<NodeId, Sight>, stored: &Nodes, recent: &
         return Decision { origin: None, readers: stored.clone(), missed: Nodes::new() };
     };
     let is_shared = sights.values().all(|sight| match (sights[&origin], *sight) {
-        (Sight::Files(own), Sight::Files(other)) => own == other,
-        (own, Sight::Empty) => own == Sight::Empty,
+        (Sight::Files(origin_files), Sight::Files(other)) => origin_files == other,
+        (origin_sight, Sight::Empty) => origin_sight == Sight::Empty,
         (_, other) => other != Sight::Unreadable,
     });
     let reads = |node: &NodeId, sight: Sight| match (sights[&origin], sight) {
         _ if *node == origin => true,
         (_, Sight::Unreadable) => false,
-        (Sight::Files(own), Sight::Files(other)) => own == other,
+        (Sight::Files(origin_files), Sight::Files(other)) => origin_files == other,
         (Sight::Empty, Sight::Empty) => may_read(node),
         (_, Sight::Empty) => false,
         // Nothing is known, so the earlier decision stands unless the folder is evidently private.
@@ -84,7 +84,7 @@ pub(super) fn decide(sights: &BTreeMap<NodeId, Sight>, stored: &Nodes, recent: &
     let mut readers: Nodes =
         sights.iter().filter(|(node, sight)| reads(node, **sight)).map(|(node, _)| *node).collect();
     let missed = match sights[&origin] {
-        Sight::Files(own) => having(&|sight| matches!(sight, Sight::Files(other) if other != own)),
+        Sight::Files(origin_files) => having(&|sight| matches!(sight, Sight::Files(other) if other != origin_files)),
         Sight::Empty => silent.into_iter().filter(may_read).collect(),
         _ => Nodes::new(),
     };

@@ -159,12 +159,12 @@ async fn start(
             format!("stream discovery for connector {:?} timed out", connector.name),
         )
     };
-    let found = tokio::time::timeout(DISCOVERY_TIMEOUT, source.discover()).await.map_err(late)?;
-    let found = found.map_err(|e| {
+    let discovered = tokio::time::timeout(DISCOVERY_TIMEOUT, source.discover()).await.map_err(late)?;
+    let discovered = discovered.map_err(|e| {
         Error::new(ErrorCode::Unavailable, Error::from(e))
             .within(|cause| format!("the source of {:?}: {cause}", connector.name))
     })?;
-    let offered = runs::stream_names(services, connector.tenant_id, &found)?;
+    let offered = runs::stream_names(services, connector.tenant_id, &discovered)?;
     let (streams, mut all) = starts(&offered, open, already_started);
     let mut started = 0;
     for stream in streams {

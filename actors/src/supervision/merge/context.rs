@@ -89,8 +89,8 @@ fn hashes_alike(services: &Arc<Services>, table: &Table) -> HashesAlike {
         }
         let hashed = |hash: &str| -> Result<Vec<String>, Error> {
             let pack = services.packs.pack(&services.catalog, hash)?;
-            let own = pack.entities().iter().filter(|own| own.name() == entity);
-            let fields = own.flat_map(Entity::fields).filter(|field| field.is_hashed());
+            let definitions = pack.entities().iter().filter(|defined| defined.name() == entity);
+            let fields = definitions.flat_map(Entity::fields).filter(|field| field.is_hashed());
             Ok(fields.map(|field| field.name.clone()).collect())
         };
         Ok(hashed(first)? == hashed(second)?)
@@ -105,7 +105,7 @@ pub fn late_lookup(services: &Services, table: &Table) -> LateLookup {
     let cache = Mutex::new((CommitSeq(0), Arc::<LateRecords>::default()));
     Arc::new(move |commit: CommitSeq| -> lakewright_storage::error::Result<Arc<LateRecords>> {
         let mut cache = cache.lock();
-        let (upto, known) = &mut *cache;
+        let (upto, cached) = &mut *cache;
         if commit > *upto {
             let view = catalog.view();
             let mut late = LateRecords::default();
@@ -113,15 +113,15 @@ pub fn late_lookup(services: &Services, table: &Table) -> LateLookup {
                 for ((.., shard, number), ()) in
                     view.scan::<LateDeliveries>(&(tenant, stream.clone()))?
                 {
-                    if let Some(own) = view.get::<Deliveries>(&(shard, number))? {
-                        late.insert(shard, &own.offsets, own.yields_to);
+                    if let Some(delivery) = view.get::<Deliveries>(&(shard, number))? {
+                        late.insert(shard, &delivery.offsets, delivery.yields_to);
                     }
                 }
             }
             *upto = view.last_commit()?;
-            *known = Arc::new(late);
+            *cached = Arc::new(late);
         }
-        Ok(Arc::clone(known))
+        Ok(Arc::clone(cached))
     })
 }
 

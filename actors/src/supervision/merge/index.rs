@@ -73,8 +73,8 @@ impl IndexMerger {
         let stop = services.stop_merging.child_token();
         let _stop = stop.clone().drop_guard();
         let slots = Slots::new(services, tenant, Stage::Index);
-        let own = Arc::clone(services);
-        let job = Job { services: own, tenant, table, bucket, epoch, slots, wake, stop };
+        let job_services = Arc::clone(services);
+        let job = Job { services: job_services, tenant, table, bucket, epoch, slots, wake, stop };
         let job = Arc::new(job);
         let (sender, status) = watch::channel(Status::Idle);
         let shared = Arc::clone(&job);

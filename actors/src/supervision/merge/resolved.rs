@@ -66,12 +66,12 @@ pub async fn resolutions(
     for bucket in 0..table.buckets {
         let state = services.catalog.view().bucket_state(table.id, bucket)?;
         let index = KeyIndex::open(&services.store, &state.index, &services.blocks).await?;
-        let found = |entry: Entry| {
+        let visit = |entry: Entry| {
             for record in rejected.get(&entry.key).into_iter().flatten() {
                 resolved.extend(record.resolved_by(&entry).map(|how| (record.address, how)));
             }
         };
-        index.lookup_named(&keys, &names, found).await?;
+        index.lookup_named(&keys, &names, visit).await?;
     }
     Ok(resolved)
 }

@@ -40,12 +40,12 @@ pub(super) async fn merge_bucket(
     bucket: u32,
 ) -> Result<MergeEnd, WorkError> {
     super::pause::wait(&services, table, bucket).await?;
-    let held = services.rebuilds.hold(table).await;
+    let rebuild_lock = services.rebuilds.hold(table).await;
     let claim = Command::ClaimBucket { table, bucket, node: services.node };
     let Reply::Epoch(epoch) = services.catalog.propose("node", claim).await? else {
         return Err(WorkError::restart("unexpected catalog response to a bucket claim"));
     };
-    drop(held);
+    drop(rebuild_lock);
     let tenant = services.catalog.view().table(table)?.tenant_id;
     let index = IndexMerger::start(&services, tenant, table, bucket, epoch);
     let changed = services.catalog.store().subscribe();
@@ -72,7 +72,7 @@ pub(super) async fn merge_bucket(
     };
     loop {
         index.keep_up().await?;
-        let held = merge.services.rebuilds.hold(table).await;
+        let rebuild_lock = merge.services.rebuilds.hold(table).await;
         let stops = merge.services.stop_merging.is_cancelled();
         if !stops
             && look_up_if_due(&merge.services, table, bucket, epoch).await?
@@ -80,7 +80,7 @@ pub(super) async fn merge_bucket(
         {
             compact_if_due(&merge.services, table, bucket, epoch).await?;
         }
-        drop(held);
+        drop(rebuild_lock);
         match merge.attempt().await? {
             Some(MergeEnd::Idle) if index.is_busy() => {}
             Some(end) => return Ok(end),
@@ -332,7 +332,7 @@ impl Merge {
     }
 
     async fn open(&mut self, first: &BronzeCommit, rows: u64) -> Result<OpenSession, WorkError> {
-        let held = self.services.rebuilds.hold(self.table).await;
+        let rebuild_lock = self.services.rebuilds.hold(self.table).await;
         let (table, state): (Table, BucketState) = {
             let view = self.services.catalog.view();
             (view.table(self.table)?, view.bucket_state(self.table, self.bucket)?)
@@ -365,7 +365,7 @@ impl Merge {
             session,
             bundle,
             table,
-            _held: held,
+            _held: rebuild_lock,
             from,
             to: from,
             revised_from,
@@ -380,9 +380,9 @@ impl Merge {
         commit: &BronzeCommit,
     ) -> Result<bool, WorkError> {
         let mut hand_over = self.take(&taken.table, commit).await?;
-        if let Some(held) = hand_over.held.take_if(|_| taken.session.count() == 1) {
+        if let Some(held_rows) = hand_over.held.take_if(|_| taken.session.count() == 1) {
             let rows =
-                tasks::rows::take(&self.services, commit.tenant_id, held.address, KeyRange::ALL);
+                tasks::rows::take(&self.services, commit.tenant_id, held_rows.address, KeyRange::ALL);
             hand_over = match Box::pin(rows).await {
                 Ok(batches) => CommittedBatch { batches, ..hand_over },
                 Err(error) => {
@@ -442,7 +442,7 @@ impl Merge {
         commit: &BronzeCommit,
     ) -> Result<CommittedBatch, WorkError> {
         let rows = match self.held.take().filter(|(seq, _)| *seq == commit.seq) {
-            Some((_, held)) => Some(held),
+            Some((_, held_rows)) => Some(held_rows),
             None => {
                 self.rest = None;
                 self.services.exchange.take(self.table, commit).await
@@ -450,7 +450,7 @@ impl Merge {
         };
         let revised = self.revised_pack(table, commit)?;
         let is_reachable = |rows: &CommittedBatch| {
-            rows.held.as_ref().is_none_or(|held| !self.services.tasks.avoids(held.address.node))
+            rows.held.as_ref().is_none_or(|held_rows| !self.services.tasks.avoids(held_rows.address.node))
         };
         match rows.filter(|rows| revised.is_none() && is_reachable(rows)) {
             Some(hand_over) => Ok(hand_over),

@@ -44,10 +44,10 @@ pub fn work_of(view: &View<'_>, id: TenantId) -> Result<Option<Vec<Work>>> {
         let record = view.get::<Connectors>(&(id, connector))?;
         // Only one connection can stream a slot. Other nodes would decode the WAL on each poll.
         let shares_slot = run.mode == RunMode::Streaming
-            && record.as_ref().is_some_and(|own| own.kind == "postgres");
+            && record.as_ref().is_some_and(|record| record.kind == "postgres");
         let batch_runs = Vec::from_iter((run.mode == RunMode::Batch).then_some(run.id));
         batches.entry(run.entity.clone()).or_default().extend(&batch_runs);
-        let source = record.map(|own| (connector, own.version));
+        let source = record.map(|record| (connector, record.version));
         for shard in shards.into_iter().filter(|s| run.scope.reads(&s.key)) {
             let unit = UnitId::Shard(shard.id);
             let first = shares_slot.then(|| *first_shards.entry(connector).or_insert(unit));
@@ -68,16 +68,16 @@ pub fn work_of(view: &View<'_>, id: TenantId) -> Result<Option<Vec<Work>>> {
     let all = Vec::from_iter(all.filter(|table| table.buckets > 0));
     // The catalog assigns a child table together with its parent.
     let follows =
-        |own: &&Table| own.parent.is_some() && all.iter().any(|parent| own.is_child_of(parent));
+        |table: &&Table| table.parent.is_some() && all.iter().any(|parent| table.is_child_of(parent));
     let (children, others): (Vec<&Table>, Vec<&Table>) = all.iter().partition(follows);
     for table in others {
         // Assign the bucket before the run's first commit, so that its rows can be routed.
         let is_fed = table.streams.iter().any(|s| fed.contains_key(s));
         let mut has_work = is_fed;
         let mut nodes = Vec::new();
-        for own in [&table].into_iter().chain(children.iter().filter(|of| of.is_child_of(table))) {
-            has_work = has_work || view.has_merge_work(own)?;
-            nodes.push(view.get::<Buckets>(&(own.id, 0))?.and_then(|b| b.assigned));
+        for family_table in [&table].into_iter().chain(children.iter().filter(|of| of.is_child_of(table))) {
+            has_work = has_work || view.has_merge_work(family_table)?;
+            nodes.push(view.get::<Buckets>(&(family_table.id, 0))?.and_then(|b| b.assigned));
         }
         if has_work {
             let at = nodes[0].filter(|_| nodes.iter().all(|node| *node == nodes[0]));

@@ -76,8 +76,8 @@ impl PendingCommit {
             dead_letters,
             position: label.next,
             counts,
-            entities: tables.iter().map(|own| (own.table, own.counts)).collect(),
-            profiles: tables.into_iter().map(|own| (own.table, own.profile)).collect(),
+            entities: tables.iter().map(|totals| (totals.table, totals.counts)).collect(),
+            profiles: tables.into_iter().map(|totals| (totals.table, totals.profile)).collect(),
             deliveries: label.deliveries,
             pack: label.pack,
             ingested_at: self.ingested_at,
@@ -109,7 +109,7 @@ impl PendingCommit {
             // The reader runs only as far ahead as the other nodes can hold rows. Otherwise it would
             // validate the excess itself, although it has the most work.
             let nodes = other_nodes(&services)?.len();
-            self.permits.iter_mut().filter_map(Arc::get_mut).for_each(|own| own.shrink(nodes));
+            self.permits.iter_mut().filter_map(Arc::get_mut).for_each(|permit| permit.shrink(nodes));
         }
         for (table, mut batch) in rows {
             // If the table is unassigned or has moved, its merge will read Bronze instead.

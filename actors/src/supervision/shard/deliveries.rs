@@ -62,7 +62,7 @@ impl Deliveries {
             return Ok(None);
         }
         let has_file_keys = by.pipeline.has_location_keys() || by.pipeline.has_positional_keys;
-        let mut own = Self {
+        let mut deliveries = Self {
             has_siblings: !has_file_keys
                 && by.pipeline.entities().any(|entity| entity.version().is_none())
                 && view.shards(shard.tenant_id, shard.connector_id, &shard.stream)?.len() > 1,
@@ -78,7 +78,7 @@ impl Deliveries {
             last: String::new(),
             uncommitted: BTreeMap::new(),
         };
-        let is_resumed = view.deliveries(shard, 1)?.iter().any(|last| last.run == own.run);
+        let is_resumed = view.deliveries(shard, 1)?.iter().any(|last| last.run == deliveries.run);
         if is_resumed || !view.withdrawn(shard.id)?.is_empty() {
             for of in view.deliveries(shard, usize::MAX)?.into_iter().rev() {
                 if of.file.export.is_some() {
@@ -86,14 +86,14 @@ impl Deliveries {
                 }
                 let number = of.number;
                 let question = of.question;
-                own.open.remove(&of.file.name);
-                if question.is_some() || of.run == own.run {
-                    own.last.clone_from(&of.file.name);
-                    own.open.insert(of.file.name, Open { number, question });
+                deliveries.open.remove(&of.file.name);
+                if question.is_some() || of.run == deliveries.run {
+                    deliveries.last.clone_from(&of.file.name);
+                    deliveries.open.insert(of.file.name, Open { number, question });
                 }
             }
         }
-        Ok(Some(own))
+        Ok(Some(deliveries))
     }
 
     /// Adds the Bronze rows of a batch, which start at offset `first`.
@@ -104,16 +104,16 @@ impl Deliveries {
         begun: Begun,
         followed: Option<&FollowedPack>,
     ) {
-        if let Some(own) = begun.arrivals.iter().find(|own| own.file.export.is_some()) {
-            return self.add_export(own, first..first + bronze.num_rows() as u64, followed);
+        if let Some(export_arrival) = begun.arrivals.iter().find(|arrival| arrival.file.export.is_some()) {
+            return self.add_export(export_arrival, first..first + bronze.num_rows() as u64, followed);
         }
         let column = |name: &str| bronze.column_by_name(name)?.as_string_opt::<i32>();
         let Some((locations, keys)) = column("_location").zip(column("_source_key")) else {
             return;
         };
         let arrivals: HashMap<&str, &Arrival> =
-            begun.arrivals.iter().map(|own| (own.file.name.as_str(), own)).collect();
-        let files = begun.arrivals.iter().map(|own| own.file.clone()).filter(|file| file.size > 0);
+            begun.arrivals.iter().map(|arrival| (arrival.file.name.as_str(), arrival)).collect();
+        let files = begun.arrivals.iter().map(|arrival| arrival.file.clone()).filter(|file| file.size > 0);
         let mut new: HashMap<String, (LoadedFile, Option<Question>)> =
             files.map(|file| (file.name.clone(), (file, None))).collect();
         for question in begun.questions {
@@ -135,7 +135,7 @@ impl Deliveries {
                 self.open.entry(self.last.clone()).or_insert(fresh).clone();
             self.next = self.next.max(number + 1);
             let arrival = enclosing(&self.last).find_map(|name| arrivals.get(name));
-            let content = arrival.and_then(|own| own.file.content);
+            let content = arrival.and_then(|arrival| arrival.file.content);
             let part = Delivery {
                 shard: self.shard,
                 number,
@@ -151,13 +151,13 @@ impl Deliveries {
                 compared: (self.has_siblings && is_stamped(&self.last)).then(BTreeMap::new),
                 is_staged: false,
             };
-            self.uncommitted.entry(number).and_modify(|own| own.extend(&part)).or_insert(part);
+            self.uncommitted.entry(number).and_modify(|delivery| delivery.extend(&part)).or_insert(part);
         }
     }
 
     /// Adds a batch of an export, all of whose files are one delivery.
-    fn add_export(&mut self, own: &Arrival, offsets: Range<u64>, followed: Option<&FollowedPack>) {
-        if own.is_new {
+    fn add_export(&mut self, arrival: &Arrival, offsets: Range<u64>, followed: Option<&FollowedPack>) {
+        if arrival.is_new {
             self.export = self.next;
             self.next += 1;
         }
@@ -165,7 +165,7 @@ impl Deliveries {
             shard: self.shard,
             number: self.export,
             run: self.run,
-            file: own.file.clone(),
+            file: arrival.file.clone(),
             offsets: offsets.into(),
             deletes: false,
             at: 0,
@@ -176,7 +176,7 @@ impl Deliveries {
             compared: None,
             is_staged: !self.is_load,
         };
-        self.uncommitted.entry(self.export).and_modify(|own| own.extend(&part)).or_insert(part);
+        self.uncommitted.entry(self.export).and_modify(|delivery| delivery.extend(&part)).or_insert(part);
     }
 
     /// Returns the parts for the next commit, except those that the ledger would drop at once.

@@ -144,7 +144,7 @@ impl Draft {
 
     fn add_rows(&mut self, table: TableId, batch: EntityBatch, lacks_rows: bool) {
         let tables = &mut self.written.tables;
-        let at = tables.iter().position(|own| own.table == table).unwrap_or_else(|| {
+        let at = tables.iter().position(|totals| totals.table == table).unwrap_or_else(|| {
             let counts = EntityCounts::default();
             let profile = EntityProfile::default();
             tables.push(TableCounts { table, counts, profile, lacks_rows });

@@ -271,9 +271,9 @@ impl Ending {
             if let Some(before) = self.before.as_ref().filter(|_| bytes >= BATCH_BYTES) {
                 return Ok(Some(self.batch(keys, before.clone())));
             }
-            let found = absent.take().await?;
-            bytes += found.iter().map(|key| key.len() + ABSENT_PAYLOAD.len()).sum::<usize>();
-            keys.extend(found);
+            let absent_keys = absent.take().await?;
+            bytes += absent_keys.iter().map(|key| key.len() + ABSENT_PAYLOAD.len()).sum::<usize>();
+            keys.extend(absent_keys);
         }
         Ok(self.after.take().map(|after| self.batch(keys, after)))
     }

@@ -13,7 +13,7 @@ pub(super) fn without_foreign(batch: &RawBatch) -> Result<Option<RawBatch>, Work
         return Ok(None);
     };
     let is_related = |location: Option<&str>| {
-        let file = location.and_then(|own| own.rsplit_once('@')).map(|(file, _)| file);
+        let file = location.and_then(|location| location.rsplit_once('@')).map(|(file, _)| file);
         Some(foreign.iter().all(|of| of.file.export.is_none() && file != Some(&of.file.name)))
     };
     let rows = RawBatch { oversize: Vec::new(), ..batch.clone() };

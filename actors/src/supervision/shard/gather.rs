@@ -43,20 +43,20 @@ pub(super) async fn commit_loop(
 ) -> Result<Option<Mismatch>, WorkError> {
     let mut open = CommitBuffer::new(committer, guard.validator.shard.clone());
     open.deliveries = Deliveries::resume(&guard.validator)?;
-    let mut own = Admission { open, guard, repeats: Repeats::default() };
+    let mut admission = Admission { open, guard, repeats: Repeats::default() };
     let mut mismatch = None;
-    while mismatch.is_none() && own.repeats.needs.is_none() {
-        let Admission { open, guard, repeats } = &mut own;
+    while mismatch.is_none() && admission.repeats.needs.is_none() {
+        let Admission { open, guard, repeats } = &mut admission;
         let deadline = open.deadline();
         let next = tokio::select! {
             next = events.next() => next,
             () = tokio::time::sleep_until(deadline.into()) => Some(ReaderEvent::Flush),
         };
         match next {
-            Some(ReaderEvent::Batch(checking)) => mismatch = Box::pin(own.batch(checking)).await?,
+            Some(ReaderEvent::Batch(checking)) => mismatch = Box::pin(admission.batch(checking)).await?,
             Some(ReaderEvent::Split(task)) => {
                 let split = task.await.map_err(validation_failed)??;
-                mismatch = Box::pin(own.split(split)).await?;
+                mismatch = Box::pin(admission.split(split)).await?;
             }
             Some(ReaderEvent::Moved(position)) => {
                 open.position = Some(position);
@@ -79,8 +79,8 @@ pub(super) async fn commit_loop(
             }
         }
     }
-    own.open.flush().await?;
-    Ok(mismatch.or_else(|| own.repeated_key()))
+    admission.open.flush().await?;
+    Ok(mismatch.or_else(|| admission.repeated_key()))
 }
 
 fn validation_failed(e: tokio::task::JoinError) -> WorkError {
@@ -139,7 +139,7 @@ impl Admission {
         let Split { parts, mut prepared } = split;
         let by = Arc::clone(&self.guard.validator);
         let mut is_confirmed = true;
-        for outline in prepared.iter().flat_map(|own| &own.outlines) {
+        for outline in prepared.iter().flat_map(|part| &part.outlines) {
             is_confirmed &= self.guard.confirms(&outline.summary.fit)?;
         }
         let Some(Prepared { outlines, files }) = prepared.take().filter(|_| is_confirmed) else {
@@ -267,17 +267,17 @@ impl CommitBuffer {
                 let shares = history.shares.get(*column);
                 history.runs > 0 && shares.is_none_or(|all| all.iter().any(|s| *s < 1_000_000))
             };
-            let known: Vec<&str> =
+            let filled_columns: Vec<&str> =
                 columns.split(COLUMN_NAME_SEPARATOR).filter(had_values).collect();
-            if known.is_empty() {
+            if filled_columns.is_empty() {
                 continue;
             }
             let message = format!(
                 "{name} has no column {}; updated rows keep their values, and new rows have null",
-                known.join(", ")
+                filled_columns.join(", ")
             );
             let notice = SourceNotice::new("column_missing", message);
-            by.alert_once(&notice, &known.join(", ")).await?;
+            by.alert_once(&notice, &filled_columns.join(", ")).await?;
         }
         Ok(())
     }
@@ -369,11 +369,11 @@ impl CommitBuffer {
     async fn end_shard(&mut self, shards: Vec<SourceShard>) -> Result<(), WorkError> {
         self.await_commit().await?;
         let catalog = &self.committer.services.catalog;
-        let own = &self.shard;
-        let known = catalog.view().shards(own.tenant_id, own.connector_id, &own.stream)?;
-        let is_new = |shard: &SourceShard| known.iter().all(|known| known.key != shard.key);
+        let current_shard = &self.shard;
+        let stored_shards = catalog.view().shards(current_shard.tenant_id, current_shard.connector_id, &current_shard.stream)?;
+        let is_new = |shard: &SourceShard| stored_shards.iter().all(|stored| stored.key != shard.key);
         let next = shards.into_iter().filter(is_new).map(|s| (s.key, s.parents)).collect();
-        let end = Command::EndShard { shard: own.id, epoch: self.committer.epoch, next };
+        let end = Command::EndShard { shard: current_shard.id, epoch: self.committer.epoch, next };
         catalog.propose("node", end).await?;
         Ok(())
     }

@@ -176,7 +176,7 @@ impl File {
         let is_guessed = self.rule == Rule::Guessed;
         // The records whose content only Bronze can show.
         let mut unhashed = HashSet::new();
-        let found = |old: Entry| {
+        let visit = |old: Entry| {
             let Some((version, hash)) = records.get(&old.key) else { return };
             // A record without a version has the number of its scan.
             let is_update = ![old.version, by.run.scan as i64].contains(version);
@@ -186,7 +186,7 @@ impl File {
                 unhashed.extend((is_guessed && old.is_unhashed()).then_some(old.address.offset));
             }
         };
-        index.lookup_named(&keys, &names, found).await?;
+        index.lookup_named(&keys, &names, visit).await?;
         let offsets = Vec::from_iter(hashes.keys().copied());
         let columns = ["_offset", "_location", "_source_key"];
         let mut doubtful = BTreeMap::new();
@@ -300,10 +300,10 @@ impl Repeats {
         let [locations, source_keys] =
             ["_location", "_source_key"].map(|name| bronze[name].as_string::<i32>());
         let all = bronze["_offset"].as_primitive::<Int64Type>();
-        let own = batch.rows["_address_offset"].as_primitive::<Int64Type>();
+        let row_offsets = batch.rows["_address_offset"].as_primitive::<Int64Type>();
         let names = NameColumns::of(&batch.rows);
         let mut file = self.by_table.remove(table).unwrap_or_default();
-        for (row, offset) in own.values().iter().enumerate() {
+        for (row, offset) in row_offsets.values().iter().enumerate() {
             let at = (offset - all.value(0)) as usize;
             let location = locations.value(at);
             let rule = match (is_unique, has_files) {

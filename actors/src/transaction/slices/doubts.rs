@@ -36,8 +36,8 @@ impl Comparison<'_> {
         if entity.key_origin() != KeyOrigin::Guessed || entity.is_rekeyed() || is_keyless {
             return Ok(None);
         }
-        let own = self.own_records().without(replaced);
-        let step = own.count() / MAX_KEYS + 1;
+        let export_records = self.own_records().without(replaced);
+        let step = export_records.count() / MAX_KEYS + 1;
         let mut owners = HashMap::<Key, Option<usize>>::new();
         let mut culprit = None;
         let mut names = Names::default();
@@ -56,7 +56,7 @@ impl Comparison<'_> {
             }
             Ok(())
         };
-        Box::pin(self.validate(&own, note)).await?;
+        Box::pin(self.validate(&export_records, note)).await?;
         let mut keys = Vec::from_iter(owners.keys().copied());
         keys.sort_unstable();
         let state = services.catalog.view().bucket_state(table.id, 0)?;

@@ -61,7 +61,7 @@ impl Undo {
         if operation.state == State::Committed {
             std::mem::swap(&mut from, &mut to);
         }
-        let own = to.as_deref().map(parse).transpose()?.map(Arc::new);
+        let earlier_pack = to.as_deref().map(parse).transpose()?.map(Arc::new);
         let is_changed = operation.pack_before != operation.pack_after;
         let mut chosen = Arc::clone(current);
         let mut is_complete = false;
@@ -92,13 +92,13 @@ impl Undo {
                 }
             }
         }
-        if let Some(earlier) = own.as_deref().filter(|_| is_changed) {
+        if let Some(earlier) = earlier_pack.as_deref().filter(|_| is_changed) {
             let retyped = self.retyped_children(earlier, current)?;
             self.notes.extend(retyped);
         }
         self.column_notes = self.notes.len();
-        match own.filter(|own| own.hash() != chosen.hash()) {
-            Some(own) => self.check_restored([&own, &chosen], is_changed && !is_complete).await,
+        match earlier_pack.filter(|pack| pack.hash() != chosen.hash()) {
+            Some(earlier_pack) => self.check_restored([&earlier_pack, &chosen], is_changed && !is_complete).await,
             None => Ok(()),
         }
     }
@@ -107,8 +107,8 @@ impl Undo {
     fn retyped_children(&self, earlier: &Pack, current: &Pack) -> Result<Vec<String>, Error> {
         let root = entity_of(current, &self.table)?.name();
         let mut notes = Vec::new();
-        let children = current.entities().iter().filter(|own| own.name() != root);
-        for child in children.filter(|own| own.root().name() == root) {
+        let children = current.entities().iter().filter(|entity| entity.name() != root);
+        for child in children.filter(|entity| entity.root().name() == root) {
             let old = earlier.entities().iter().filter(|old| old.name() == child.name());
             for was in old.flat_map(|old| old.fields()) {
                 let is =
@@ -198,10 +198,10 @@ impl Undo {
     async fn check_restored(&self, packs: [&Arc<Pack>; 2], is_strict: bool) -> Result<(), Error> {
         let records = &self.revision.release;
         let operation = self.operation();
-        let own = entity_of(packs[0], &self.table)?;
+        let earlier_entity = entity_of(packs[0], &self.table)?;
         let chosen = entity_of(packs[1], &self.table)?;
         let is_changed = operation.pack_before != operation.pack_after;
-        let why = if is_changed && !records.is_empty() && revision::reorders(own, chosen) {
+        let why = if is_changed && !records.is_empty() && revision::reorders(earlier_entity, chosen) {
             OTHER_KEY.to_owned()
         } else {
             let lost = self.losses(packs, records, is_strict).await?;

@@ -103,7 +103,7 @@ impl Judge<'_> {
 
     /// Returns the file that has already superseded an export, if a load names both again.
     fn successor<'s>(&self, parts: &[usize], slice: &[&'s Delivered]) -> Option<&'s Delivered> {
-        let own: HashSet<usize> = parts.iter().copied().collect();
+        let export_parts: HashSet<usize> = parts.iter().copied().collect();
         let last = *parts.iter().max()?;
         let was_replaced =
             parts.iter().all(|at| self.delivered(*at).is_some_and(|old| old.is_replaced));
@@ -112,7 +112,7 @@ impl Judge<'_> {
             && parts.iter().all(|at| self.delivered(*at).is_none());
         let modified = parts.iter().map(|at| self.files[*at].modified).max()?;
         slice.iter().copied().rfind(|old| {
-            let is_unchanged = |at: &&usize| !own.contains(*at) && self.delivered(**at).is_some();
+            let is_unchanged = |at: &&usize| !export_parts.contains(*at) && self.delivered(**at).is_some();
             let named = self.indexes.get(old.path.as_str()).filter(is_unchanged);
             let was_skipped =
                 |at: &usize| is_unknown && last < *at && (1..=old.arrived).contains(&modified);

@@ -52,7 +52,7 @@ impl Manifests {
 
     /// Returns a message about each period whose current manifest could not be parsed.
     pub fn faults(&self) -> impl Iterator<Item = String> + '_ {
-        let is_current = |path: &&String| self.all.iter().any(|own| own.0.is_succeeded_by(path));
+        let is_current = |path: &&String| self.all.iter().any(|listed| listed.0.is_succeeded_by(path));
         self.invalid.iter().filter(is_current).map(|path| {
             format!("skipped {path}: it is damaged or lists no files, so its period keeps its rows")
         })
@@ -82,10 +82,10 @@ impl Manifests {
 
     /// Returns the first of the `parts` whose period has no manifest.
     pub fn orphan<'a>(&self, mut parts: impl Iterator<Item = &'a Part>) -> Option<&'a Part> {
-        let folders: BTreeSet<&str> = self.all.iter().map(|(own, _)| own.folder.as_str()).collect();
+        let folders: BTreeSet<&str> = self.all.iter().map(|(manifest, _)| manifest.folder.as_str()).collect();
         parts.find(|part| {
-            let own = folder_of(&part.name);
-            !folders.contains(own) && !folders.contains(folder_of(own.trim_end_matches('/')))
+            let part_folder = folder_of(&part.name);
+            !folders.contains(part_folder) && !folders.contains(folder_of(part_folder.trim_end_matches('/')))
         })
     }
 
@@ -93,12 +93,12 @@ impl Manifests {
     pub fn exports(&self, parts: &[Part]) -> Vec<Candidate> {
         let listed: HashMap<&str, &Part> = parts.iter().map(|p| (p.name.as_str(), p)).collect();
         let mut periods = BTreeMap::<&str, Vec<&(Arc<Manifest>, i64)>>::new();
-        for own in &self.all {
-            periods.entry(&own.0.series).or_default().push(own);
+        for listed in &self.all {
+            periods.entry(&listed.0.series).or_default().push(listed);
         }
         let latest = |mut versions: Vec<&(Arc<Manifest>, i64)>| {
-            versions.sort_by_key(|(own, modified)| (own.time, !own.is_copy, *modified));
-            let mut all = versions.into_iter().rev().map(|(own, at)| version(own, *at, &listed));
+            versions.sort_by_key(|(manifest, modified)| (manifest.time, !manifest.is_copy, *modified));
+            let mut all = versions.into_iter().rev().map(|(manifest, at)| version(manifest, *at, &listed));
             let newest = all.next()?;
             if newest.awaits.is_none() {
                 return Some(newest);
@@ -157,7 +157,7 @@ impl Candidate {
     /// Returns whether some parts may be of the next version, which overwrites them in place.
     pub(super) fn is_being_overwritten(&self, current: Option<&Export>) -> bool {
         let Export { version, time, modified, .. } = self.export;
-        let is_in_place = self.manifest.as_ref().is_some_and(|own| own.version.is_empty());
+        let is_in_place = self.manifest.as_ref().is_some_and(|manifest| manifest.version.is_empty());
         let has_old_part = |old: &Export| self.parts.iter().any(|p| p.modified <= old.modified);
         is_in_place
             && modified > time

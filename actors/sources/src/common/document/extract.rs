@@ -18,9 +18,9 @@ struct Extracted {
 /// Returns a document's title and text, or the reason why it cannot be parsed.
 pub(super) fn title_and_text(name: &str, bytes: &[u8]) -> Result<(String, String), String> {
     let path = Path::new(name);
-    let ends = |known: &[&str]| {
+    let ends = |extensions: &[&str]| {
         path.extension()
-            .is_some_and(|own| known.iter().any(|known| own.eq_ignore_ascii_case(known)))
+            .is_some_and(|extension| extensions.iter().any(|listed| extension.eq_ignore_ascii_case(listed)))
     };
     // Markdown may begin with a tag, too.
     let is_page =

@@ -157,7 +157,7 @@ fn content(reader: &mut Reader<&[u8]>) -> Parsed<String> {
 
 fn attribute(tag: &BytesStart<'_>, name: &str) -> Option<String> {
     let mut all = tag.attributes().flatten();
-    all.find(|own| own.key.local_name().into_inner() == name).map(|own| own.value.into_owned())
+    all.find(|attribute| attribute.key.local_name().into_inner() == name).map(|attribute| attribute.value.into_owned())
 }
 
 /// What a paragraph is.
@@ -193,11 +193,11 @@ impl Role {
     }
 
     /// Applies a property. A numbered heading stays a heading.
-    fn with(own: Option<Self>, new: Option<Self>) -> Option<Self> {
-        match own {
-            Some(Self::Title) => own,
-            Some(Self::Heading(_)) if new == Some(Self::Item) => own,
-            _ => new.or(own),
+    fn with(current: Option<Self>, new: Option<Self>) -> Option<Self> {
+        match current {
+            Some(Self::Title) => current,
+            Some(Self::Heading(_)) if new == Some(Self::Item) => current,
+            _ => new.or(current),
         }
     }
 }
@@ -233,7 +233,7 @@ impl Styles {
 
     fn role(&self, id: &str) -> Option<Role> {
         let parent = |style: &&Style| self.0.get(style.parent.as_ref()?);
-        std::iter::successors(self.0.get(id), parent).take(MAX_STYLE_DEPTH).find_map(|own| own.role)
+        std::iter::successors(self.0.get(id), parent).take(MAX_STYLE_DEPTH).find_map(|style| style.role)
     }
 }
 

@@ -85,15 +85,15 @@ impl<'a> Envelope<'a> {
 
     /// Returns a record with the envelope's members, and whether they hide any of its own.
     pub fn merge(&self, record: &[u8]) -> (Vec<u8>, bool) {
-        let Some(own) = members(record) else { return (record.to_vec(), false) };
-        let hides = self.has_priority && own.keys().any(|name| self.shared.contains_key(name));
+        let Some(record_members) = members(record) else { return (record.to_vec(), false) };
+        let hides = self.has_priority && record_members.keys().any(|name| self.shared.contains_key(name));
         let mut merged = record.to_vec();
         let mut copied = self.shared.clone();
         if hides {
             merged = b"{}".to_vec();
-            copied = own.into_iter().chain(copied).collect();
+            copied = record_members.into_iter().chain(copied).collect();
         } else {
-            copied.retain(|name, _| !own.contains_key(name));
+            copied.retain(|name, _| !record_members.contains_key(name));
         }
         for (name, value) in copied {
             append(&mut merged, &name, value.get().as_bytes());

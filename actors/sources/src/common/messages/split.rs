@@ -28,15 +28,15 @@ pub fn records(body: &[u8]) -> Vec<&[u8]> {
 
 /// Returns the values of valid JSON text, replacing each array with its elements.
 pub fn values(text: &[u8]) -> Option<Vec<&[u8]>> {
-    let mut found = Vec::new();
+    let mut records = Vec::new();
     for value in serde_json::Deserializer::from_slice(text).into_iter::<&RawValue>() {
         let value = value.ok()?.get();
         if value.starts_with('[') {
             let elements: Vec<&RawValue> = serde_json::from_str(value).ok()?;
-            found.extend(elements.into_iter().map(|element| element.get().as_bytes()));
+            records.extend(elements.into_iter().map(|element| element.get().as_bytes()));
         } else {
-            found.push(value.as_bytes());
+            records.push(value.as_bytes());
         }
     }
-    (!text.trim_ascii().is_empty()).then_some(found)
+    (!text.trim_ascii().is_empty()).then_some(records)
 }

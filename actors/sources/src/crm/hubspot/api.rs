@@ -232,8 +232,8 @@ impl HubSpot {
     pub(super) async fn properties(&self, object: &str) -> Result<Arc<Vec<String>>, RequestError> {
         let fetch = async {
             let path = format!("{}/{object}", self.config.crm("properties"));
-            let found: Results<Property> = self.call(&path, None, REQUESTS).await?.json()?;
-            let names = found.results.into_iter().map(|property| property.name);
+            let properties: Results<Property> = self.call(&path, None, REQUESTS).await?.json()?;
+            let names = properties.results.into_iter().map(|property| property.name);
             let names = names.filter(|name| name != merges::MERGED_IDS);
             Ok(names.chain([merges::MERGED_IDS.to_owned()]).collect())
         };
@@ -249,15 +249,15 @@ impl HubSpot {
             let batch_request = json!({"properties": *properties, "inputs": inputs});
             let path = format!("{}/{object}/batch/read", self.config.crm("objects"));
             let response = self.call(&path, Some(batch_request), REQUESTS).await?;
-            let found: Results<Box<RawValue>> = response.json()?;
-            if let Some(odd) = found.errors.iter().find(|e| e.category != "OBJECT_NOT_FOUND") {
+            let batch: Results<Box<RawValue>> = response.json()?;
+            if let Some(odd) = batch.errors.iter().find(|e| e.category != "OBJECT_NOT_FOUND") {
                 return Err(RequestError::retry(format!(
                     "HubSpot failed to return some records: {}",
                     odd.category
                 )));
             }
             let mut bodies = HashMap::new();
-            for body in found.results {
+            for body in batch.results {
                 let other: Other = serde_json::from_str(body.get()).map_err(|e| {
                     RequestError::retry(format!("cannot parse a HubSpot record: {e}"))
                 })?;
@@ -267,9 +267,9 @@ impl HubSpot {
             for to in associations(object) {
                 let path = format!("{}/{object}/{to}/batch/read", self.config.crm("associations"));
                 let response = self.call(&path, Some(json!({"inputs": inputs})), REQUESTS).await?;
-                for found in response.json::<Results<Associated>>()?.results {
-                    let ids = associated_ids(&found.to);
-                    associated.entry(found.from.id).or_default().push((*to, ids));
+                for association in response.json::<Results<Associated>>()?.results {
+                    let ids = associated_ids(&association.to);
+                    associated.entry(association.from.id).or_default().push((*to, ids));
                 }
             }
             for (id, changed) in some {
@@ -357,25 +357,25 @@ impl Crm for HubSpot {
         // Use the server's clock to detect very recent changes, which can cause skipped records.
         let now = response.header("date").and_then(|at| DateTime::parse_from_rfc2822(at).ok());
         let settled = now.map_or(i64::MAX, |at| at.timestamp_micros() - UNSETTLED);
-        let found = response.json::<Results<Listed>>()?.results;
+        let search_results = response.json::<Results<Listed>>()?.results;
         let stamp = search::stamp(object);
         let change = |listed: Listed| {
             let at = listed.properties.get(stamp).and_then(|at| parse_timestamp(at.as_deref()));
             let at = at.or_else(|| parse_timestamp(listed.updated_at.as_deref()));
             at.map(|at| (listed.id, at))
         };
-        let found: Option<Vec<(String, i64)>> = found.into_iter().map(change).collect();
-        let found = found.ok_or_else(|| {
+        let changes: Option<Vec<(String, i64)>> = search_results.into_iter().map(change).collect();
+        let changes = changes.ok_or_else(|| {
             RequestError::fatal(format!("HubSpot returned no modification time for {object}"))
         })?;
-        let is_full = found.len() >= search::PAGE;
-        let (mut found, next) = search::page(from, found);
+        let is_full = changes.len() >= search::PAGE;
+        let (mut changes, next) = search::page(from, changes);
         if is_full && next.as_ref().is_some_and(|next| next.at > settled) {
             let why = "HubSpot records changed during listing".to_owned();
             return Err(RequestError::Wait(THROTTLE_BACKOFF, why));
         }
-        found.retain(|(id, changed)| is_new(id, *changed));
-        let records = self.read(object, &found).await?;
+        changes.retain(|(id, changed)| is_new(id, *changed));
+        let records = self.read(object, &changes).await?;
         Ok(Page { records: self.label_changes(object, records).await?, next })
     }
 

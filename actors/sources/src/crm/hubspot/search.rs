@@ -38,16 +38,16 @@ pub fn body(object: &str, from: &Cursor) -> Value {
 /// Search sorts by slightly stale values but returns current ones, so a record that just changed
 /// can have a later timestamp than its successors. Its timestamp is clamped to theirs, and the next
 /// poll finds it again.
-pub fn page(from: &Cursor, mut found: Vec<(String, i64)>) -> (Vec<(String, i64)>, Option<Cursor>) {
-    let is_last = found.len() < PAGE;
+pub fn page(from: &Cursor, mut changes: Vec<(String, i64)>) -> (Vec<(String, i64)>, Option<Cursor>) {
+    let is_last = changes.len() < PAGE;
     let mut latest = if from.id.is_some() { from.at } else { i64::MAX };
-    for (_, changed) in found.iter_mut().rev() {
+    for (_, changed) in changes.iter_mut().rev() {
         latest = latest.min(*changed);
         *changed = latest;
     }
-    let Some((last, at)) = found.last().cloned() else {
+    let Some((last, at)) = changes.last().cloned() else {
         let next = from.id.as_ref().map(|_| Cursor { at: from.at + 1_000, id: None });
-        return (found, next);
+        return (changes, next);
     };
     if from.id.is_some() {
         let next = if is_last {
@@ -55,15 +55,15 @@ pub fn page(from: &Cursor, mut found: Vec<(String, i64)>) -> (Vec<(String, i64)>
         } else {
             Cursor { at: from.at, id: Some(last) }
         };
-        return (found, Some(next));
+        return (changes, Some(next));
     }
     if is_last {
-        return (found, None);
+        return (changes, None);
     }
     // More records with the last timestamp may follow on the next page.
-    found.retain(|(_, changed)| *changed < at);
-    let id = found.is_empty().then(|| "0".to_owned());
-    (found, Some(Cursor { at, id }))
+    changes.retain(|(_, changed)| *changed < at);
+    let id = changes.is_empty().then(|| "0".to_owned());
+    (changes, Some(Cursor { at, id }))
 }
 
 #[cfg(test)]
@@ -77,20 +77,20 @@ mod tests {
 
     /// Simulates HubSpot's search.
     fn search(records: &[(u64, i64)], body: &Value) -> Vec<(String, i64)> {
-        let mut found = records.to_vec();
+        let mut matches = records.to_vec();
         for filter in body["filterGroups"][0]["filters"].as_array().unwrap() {
             let value: i64 = filter["value"].as_str().unwrap().parse().unwrap();
-            found.retain(|(id, at)| match filter["operator"].as_str().unwrap() {
+            matches.retain(|(id, at)| match filter["operator"].as_str().unwrap() {
                 "GTE" => at / 1_000 >= value,
                 "LTE" => at / 1_000 <= value,
                 _ => *id as i64 > value,
             });
         }
         match body["sorts"][0]["propertyName"].as_str().unwrap() {
-            "hs_object_id" => found.sort_by_key(|(id, _)| *id),
-            _ => found.sort_by_key(|(id, at)| (*at, u64::MAX - id)),
+            "hs_object_id" => matches.sort_by_key(|(id, _)| *id),
+            _ => matches.sort_by_key(|(id, at)| (*at, u64::MAX - id)),
         }
-        found.into_iter().take(PAGE).map(|(id, at)| (id.to_string(), at)).collect()
+        matches.into_iter().take(PAGE).map(|(id, at)| (id.to_string(), at)).collect()
     }
 
     #[test]
@@ -101,8 +101,8 @@ mod tests {
             let mut met = Vec::new();
             let mut next = Some(Cursor::default());
             while let Some(mark) = next {
-                let (found, then) = page(&mark, search(&records, &body("deals", &mark)));
-                met.extend(found);
+                let (changes, then) = page(&mark, search(&records, &body("deals", &mark)));
+                met.extend(changes);
                 next = then;
             }
             assert!(met.is_sorted_by_key(|(_, at)| *at));

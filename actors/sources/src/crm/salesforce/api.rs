@@ -140,17 +140,17 @@ impl Salesforce {
         let path = if object.has_deleted() { "queryAll" } else { "query" };
         let response =
             self.call(path, |client, url| client.get(url).query(&[("q", query)])).await?;
-        let found: QueryResult<'_> = serde_json::from_slice(&response.body).map_err(|e| {
+        let page: QueryResult<'_> = serde_json::from_slice(&response.body).map_err(|e| {
             RequestError::retry(format!("cannot parse the Salesforce response: {e}"))
         })?;
-        let records = found.records.iter().map(|record| object.parse_rest(record));
+        let records = page.records.iter().map(|record| object.parse_rest(record));
         let records: Vec<Record> =
             records.collect::<Result<_, _>>().map_err(RequestError::fatal)?;
-        if records.is_empty() && !found.done {
+        if records.is_empty() && !page.done {
             return Err(RequestError::retry("Salesforce returned an incomplete, empty page"));
         }
         // Salesforce returns smaller pages for wide records.
-        let is_done = found.done && records.len() < PAGE;
+        let is_done = page.done && records.len() < PAGE;
         Ok((records, is_done))
     }
 
@@ -179,18 +179,18 @@ impl Crm for Salesforce {
         from: &Cursor,
         is_new: IsNew<'_>,
     ) -> Result<Page<Cursor>, RequestError> {
-        let known = self.object(object).await?;
-        let mut found = self.query(&known, &known.changed(from, PAGE)).await;
-        if matches!(&found, Err(RequestError::Failed(SourceError::Fatal(_)))) {
+        let described = self.object(object).await?;
+        let mut outcome = self.query(&described, &described.changed(from, PAGE)).await;
+        if matches!(&outcome, Err(RequestError::Failed(SourceError::Fatal(_)))) {
             // A field may have been deleted after the schema was cached.
             self.objects.forget(object);
             let current = self.object(object).await?;
             let query = current.changed(from, PAGE);
-            if query != known.changed(from, PAGE) {
-                found = self.query(&current, &query).await;
+            if query != described.changed(from, PAGE) {
+                outcome = self.query(&current, &query).await;
             }
         }
-        let (mut records, is_done) = found?;
+        let (mut records, is_done) = outcome?;
         let last =
             records.last().map(|last| Cursor { at: last.changed, id: Some(last.id.clone()) });
         // Timestamps have one-second resolution, so add a hash to distinguish changes within a
@@ -206,11 +206,11 @@ impl Crm for Salesforce {
         if let Some(after) = token.and_then(|token| token.strip_prefix(REST)) {
             return self.all_by_rest(object, after).await;
         }
-        let known = self.object(object).await?;
+        let described = self.object(object).await?;
         let page = match token {
-            Some(token) => bulk::results(self, &known, token).await,
+            Some(token) => bulk::results(self, &described, token).await,
             None => {
-                let job = bulk::begin(self, &known, &known.all()).await;
+                let job = bulk::begin(self, &described, &described.all()).await;
                 job.map(|job| Page { records: Vec::new(), next: Some(job) })
             }
         };
@@ -227,8 +227,8 @@ impl Crm for Salesforce {
     }
 
     async fn probe(&self, object: &str) -> Result<(), RequestError> {
-        let known = self.object(object).await?;
-        self.query(&known, &known.changed(&Cursor::default(), 1)).await.map(drop)
+        let described = self.object(object).await?;
+        self.query(&described, &described.changed(&Cursor::default(), 1)).await.map(drop)
     }
 
     async fn columns(&self, object: &str) -> Result<Vec<DeclaredColumn>, RequestError> {

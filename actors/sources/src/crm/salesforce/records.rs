@@ -44,18 +44,18 @@ pub struct Object {
 impl Object {
     /// Parses a describe response.
     pub fn parse(description: &[u8]) -> Result<Self, String> {
-        let found: Description = serde_json::from_slice(description).map_err(|e| e.to_string())?;
+        let described: Description = serde_json::from_slice(description).map_err(|e| e.to_string())?;
         // Skip file contents, and compound fields, whose parts are also separate fields.
         let is_wanted = |field: &Field| !matches!(&*field.kind, "address" | "location" | "base64");
         let formulas =
-            found.fields.iter().filter(|f| f.calculated).map(|f| f.name.clone()).collect();
-        let wanted = found.fields.into_iter().filter(is_wanted);
+            described.fields.iter().filter(|f| f.calculated).map(|f| f.name.clone()).collect();
+        let wanted = described.fields.into_iter().filter(is_wanted);
         let fields: Vec<_> = wanted.map(|f| (f.name, declared_type(&f.kind))).collect();
         let has = |name: &str| fields.iter().any(|(field, _)| field == name);
         let stamp = STAMPS.into_iter().find(|stamp| has(stamp));
         let stamp =
-            stamp.ok_or_else(|| format!("{} has no modification time field", found.name))?;
-        Ok(Self { name: found.name, stamp, has_deleted: has("IsDeleted"), formulas, fields })
+            stamp.ok_or_else(|| format!("{} has no modification time field", described.name))?;
+        Ok(Self { name: described.name, stamp, has_deleted: has("IsDeleted"), formulas, fields })
     }
 
     /// Returns the fields with their types.
@@ -92,9 +92,9 @@ impl Object {
 
     /// Converts a REST API record.
     pub fn parse_rest(&self, record: &RawValue) -> Result<Record, String> {
-        let found: HashMap<&str, &RawValue> =
+        let raw_values: HashMap<&str, &RawValue> =
             serde_json::from_str(record.get()).map_err(|e| e.to_string())?;
-        let value = |name: &str| found.get(name).map_or("null", |value| value.get());
+        let value = |name: &str| raw_values.get(name).map_or("null", |value| value.get());
         let mut json = String::with_capacity(record.get().len());
         for (name, _) in &self.fields {
             push(&mut json, name, value(name));
@@ -116,7 +116,7 @@ impl Object {
             if row.len() != names.len() {
                 return Err(format!("found {} columns, expected {}", row.len(), names.len()));
             }
-            let found: HashMap<&str, &str> =
+            let cells: HashMap<&str, &str> =
                 names.iter().map(String::as_str).zip(row.iter()).collect();
             let mut json = String::with_capacity(2 * row.as_slice().len());
             for (name, kind) in &self.fields {
@@ -125,7 +125,7 @@ impl Object {
                     DeclaredType::Text | DeclaredType::Date | DeclaredType::Timestamp
                 );
                 // The Bulk API does not distinguish null from an empty string.
-                let value = found.get(name.as_str()).copied().filter(|value| !value.is_empty());
+                let value = cells.get(name.as_str()).copied().filter(|value| !value.is_empty());
                 let is_json = |value: &str| serde_json::from_str::<&RawValue>(value).is_ok();
                 match value {
                     None => push(&mut json, name, "null"),
@@ -135,7 +135,7 @@ impl Object {
                     }
                 }
             }
-            records.push(self.record(json, |name| found.get(name).map(|v| (*v).to_owned()))?);
+            records.push(self.record(json, |name| cells.get(name).map(|v| (*v).to_owned()))?);
         }
         Ok(records)
     }

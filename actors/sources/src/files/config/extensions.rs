@@ -8,9 +8,9 @@ pub const EXTENSIONS: &str =
 
 /// Returns whether a name has the extension of a data file or a compressed file.
 pub fn has_data_extension(name: &str) -> bool {
-    let mut known =
+    let mut extensions =
         EXTENSIONS.trim_matches(['{', '}']).split(',').chain(["gz", "gzip", "zst", "zstd"]);
-    name.rsplit_once('.').is_some_and(|(_, own)| known.any(|known| own.eq_ignore_ascii_case(known)))
+    name.rsplit_once('.').is_some_and(|(_, extension)| extensions.any(|listed| extension.eq_ignore_ascii_case(listed)))
 }
 
 /// Returns whether a name has a workbook extension.

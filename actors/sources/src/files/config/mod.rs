@@ -330,8 +330,8 @@ impl FilesConfig {
             .collect();
         // Parse each key separately to report every invalid value.
         for (k, v) in map.iter().filter(|(k, _)| keys.contains(&k.as_str())) {
-            let one = Value::Object([(k.clone(), v.clone())].into_iter().collect());
-            if let Err(e) = serde_json::from_value::<Self>(one) {
+            let single_setting = Value::Object([(k.clone(), v.clone())].into_iter().collect());
+            if let Err(e) = serde_json::from_value::<Self>(single_setting) {
                 // Do not echo the value, which may be a credential.
                 let secret = k == "access_key_id" || aws::SECRETS.contains(&k.as_str());
                 errors.push(if secret {
@@ -468,7 +468,7 @@ impl FilesConfig {
 
     fn has_sheets(&self, name: &str) -> bool {
         let are_workbooks =
-            |names: &Vec<String>| names.iter().all(|own| extensions::is_workbook(own));
+            |names: &Vec<String>| names.iter().all(|name| extensions::is_workbook(name));
         extensions::is_workbook(name) || self.members.as_ref().is_some_and(are_workbooks)
     }
 
@@ -477,13 +477,13 @@ impl FilesConfig {
         match (self.stream_by, name.split_once('/')) {
             _ if self.further_sheet(name, stream).is_some() => true,
             (Some(StreamBy::Directory), Some((dir, _))) => is_stream_of(dir, stream),
-            _ => self.stream_of(name).is_none_or(|own| own == stream),
+            _ => self.stream_of(name).is_none_or(|file_stream| file_stream == stream),
         }
     }
 
     /// Returns whether an archive member is selected.
     pub(super) fn reads(&self, member: &str) -> bool {
-        self.members.as_ref().is_none_or(|members| members.iter().any(|own| own == member))
+        self.members.as_ref().is_none_or(|members| members.iter().any(|listed| listed == member))
     }
 
     /// Combines `header` with the CSV options, which it overrides.

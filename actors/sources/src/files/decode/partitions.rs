@@ -93,11 +93,11 @@ impl BatchPartitions {
     /// Puts the columns before those of the records. A column that a record has keeps its value.
     pub fn apply(mut self, mut batch: RawBatch) -> RawBatch {
         let members = batch.payload.columns().into_iter().flat_map(RecordColumns::names);
-        let own: Vec<&String> = batch.csv_header.iter().flatten().chain(members).collect();
+        let file_columns: Vec<&String> = batch.csv_header.iter().flatten().chain(members).collect();
         for (_, partitions) in &mut self.0 {
-            partitions.0.retain(|(name, _)| !own.iter().any(|own| is_same_name(own, name)));
+            partitions.0.retain(|(name, _)| !file_columns.iter().any(|column| is_same_name(column, name)));
         }
-        let columns = own.len();
+        let columns = file_columns.len();
         let names: Vec<String> =
             self.0.iter().take(1).flat_map(|(_, first)| first.names().cloned()).collect();
         if names.is_empty() {
@@ -105,7 +105,7 @@ impl BatchPartitions {
         }
         let ends = self.0.iter().skip(1).map(|(row, _)| *row).chain([batch.payload.len()]);
         let ranges: Vec<_> = self.0.iter().zip(ends).map(|((at, p), end)| (*at..end, p)).collect();
-        if let Some(records) = batch.payload.columns().and_then(|own| prepend(&names, &ranges, own))
+        if let Some(records) = batch.payload.columns().and_then(|records| prepend(&names, &ranges, records))
         {
             batch.payload = records.into();
             return batch;
@@ -121,8 +121,8 @@ impl BatchPartitions {
                         write_line(record, partitions, dialect, columns, &mut out)
                     }
                     _ if columns > 0 => write_object(record, members.iter(), &mut out),
-                    _ => member_names(record).and_then(|own| {
-                        let is_new = |name: &str| !own.keys().any(|own| is_same_name(own, name));
+                    _ => member_names(record).and_then(|record_names| {
+                        let is_new = |name: &str| !record_names.keys().any(|member| is_same_name(member, name));
                         let new = names.iter().zip(&members).filter(|(name, _)| is_new(name));
                         write_object(record, new.map(|(_, member)| member), &mut out)
                     }),
@@ -132,7 +132,7 @@ impl BatchPartitions {
             }
         }
         batch.payload = payload.finish().into();
-        batch.csv_header = batch.csv_header.take().map(|own| [names, own].concat());
+        batch.csv_header = batch.csv_header.take().map(|header| [names, header].concat());
         if let PayloadFormat::Csv(Dialect { quotes: quotes @ Quotes::Text, .. }) = &mut batch.format
         {
             *quotes = Quotes::Doubled;
@@ -155,10 +155,10 @@ fn prepend(
 ) -> Option<RecordColumns> {
     let mut members = Vec::new();
     for (at, name) in names.iter().enumerate() {
-        let distinct = || ranges.iter().filter_map(|(_, own)| own.0[at].1.as_deref());
+        let distinct = || ranges.iter().filter_map(|(_, partition)| partition.0[at].1.as_deref());
         let values = ranges
             .iter()
-            .flat_map(|(rows, own)| std::iter::repeat_n(own.0[at].1.as_deref(), rows.len()));
+            .flat_map(|(rows, partition)| std::iter::repeat_n(partition.0[at].1.as_deref(), rows.len()));
         let column: ArrayRef = match distinct().filter_map(integer).count() {
             0 => Arc::new(values.collect::<StringArray>()),
             all if all == distinct().count() => {

@@ -170,17 +170,17 @@ pub(super) fn is_listed_manifest(root: &Root, file: &FileInfo) -> Result<bool, F
         return Ok(false);
     }
     let version = version_of(root, file);
-    if let Some(known) = EXAMINED.lock().get(&version) {
-        return Ok(*known);
+    if let Some(cached) = EXAMINED.lock().get(&version) {
+        return Ok(*cached);
     }
     let (content, _) = SourceFile::open(root, file)?;
-    let found = is_manifest(&file.name, content.part(0, MANIFEST_BYTES).reader(0))?;
+    let verdict = is_manifest(&file.name, content.part(0, MANIFEST_BYTES).reader(0))?;
     let mut examined = EXAMINED.lock();
     if examined.len() >= MAX_EXAMINED {
         examined.clear();
     }
-    examined.insert(version, found);
-    Ok(found)
+    examined.insert(version, verdict);
+    Ok(verdict)
 }
 
 #[cfg(test)]

@@ -38,7 +38,7 @@ fn micros(seconds: i64, nanos: i64) -> i64 {
 }
 
 /// Builds a listing entry from a local file's metadata.
-pub fn found(name: String, m: &fs::Metadata) -> FileInfo {
+pub fn file_info(name: String, m: &fs::Metadata) -> FileInfo {
     let modified = micros(m.mtime(), m.mtime_nsec());
     FileInfo {
         name,

@@ -14,7 +14,7 @@ impl RunningHash {
     /// Adds the bytes at an offset if they continue the hash.
     pub fn feed(&self, at: u64, bytes: &[u8]) {
         let (hash, length) = &mut *self.0.lock();
-        if let Some(new) = length.checked_sub(at).and_then(|known| bytes.get(known as usize..)) {
+        if let Some(new) = length.checked_sub(at).and_then(|hashed| bytes.get(hashed as usize..)) {
             hash.update(new);
             *length += new.len() as u64;
         }

@@ -24,7 +24,7 @@ use regex::{Regex, RegexBuilder};
 use tokio::runtime::Handle;
 
 use super::auxiliary::{DELTA_LOG, Omission, delta_refusal, has_manifest_name, is_listed_manifest};
-use super::file::found;
+use super::file::file_info;
 pub use super::file::{FileInfo, Root};
 use super::local::{CheckedPath, is_policy_denial};
 use super::source::FileError;
@@ -371,7 +371,7 @@ impl Listing {
             .map_err(|e| local_failure(root, &e))?;
         if top.is_file() {
             if let Some(name) = root.file_name().and_then(|n| n.to_str()) {
-                visit(found(name.to_owned(), &top));
+                visit(file_info(name.to_owned(), &top));
             }
             return Ok(());
         }
@@ -381,7 +381,7 @@ impl Listing {
             let (entries, _place) = match CheckedPath::find(&dir, reach)
                 .and_then(|place| Ok((place.entries()?, place)))
             {
-                Ok(found) => found,
+                Ok(entries) => entries,
                 // Ignore subdirectories that are deleted or become symlinks during the listing.
                 Err(e)
                     if dir != root
@@ -417,12 +417,12 @@ impl Listing {
                             )));
                         }
                         if let Some(m) = entry_metadata(&entry, &dir.join(name), reach) {
-                            visit(found(path, &m));
+                            visit(file_info(path, &m));
                         }
                     }
                     Ok(_) => {
                         let file = || {
-                            Some(found(
+                            Some(file_info(
                                 path.clone(),
                                 &entry_metadata(&entry, &dir.join(name), reach)?,
                             ))
@@ -462,7 +462,7 @@ impl Listing {
             let time = m.last_modified.timestamp_micros();
             // Without an ETag, rely on the timestamp.
             let id = m.e_tag.unwrap_or_default();
-            let found =
+            let info =
                 FileInfo { name: m.location.into(), size: m.size, time, modified: time, id };
             if let Some((folder, rest)) = path.split_once(DELTA_LOG)
                 && rest.starts_with('/')
@@ -471,10 +471,10 @@ impl Listing {
                 table = Some(folder.to_owned());
             }
             if self.matches(&path) {
-                visit(found);
+                visit(info);
                 included = Some(path);
             } else {
-                self.record_skipped(|| Some(found), &path);
+                self.record_skipped(|| Some(info), &path);
             }
             if table.as_ref().zip(included.as_ref()).is_some_and(|(t, name)| name.starts_with(t)) {
                 refused = table.take();

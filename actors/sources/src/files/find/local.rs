@@ -23,8 +23,8 @@ impl CheckedPath {
     /// Resolves a path and checks it against the access policy.
     pub fn find(name: &Path, reach: &SourceReach) -> io::Result<Self> {
         match OpenOptions::new().read(true).custom_flags(libc::O_PATH).open(name) {
-            Ok(held) => {
-                let place = Self { held };
+            Ok(handle) => {
+                let place = Self { held: handle };
                 if reach.has(&place.real()?) { Ok(place) } else { Err(access_denied()) }
             }
             // Return the same error whether or not a denied target exists, to prevent probing.

@@ -21,19 +21,19 @@ static PARSED: LazyLock<Mutex<Parsed>> = LazyLock::new(Mutex::default);
 
 fn read(root: &Root, file: &FileInfo) -> Result<Option<Arc<Manifest>>, FileError> {
     let version = version_of(root, file);
-    if let Some(known) = PARSED.lock().get(&version) {
-        return Ok(known.clone());
+    if let Some(cached) = PARSED.lock().get(&version) {
+        return Ok(cached.clone());
     }
     let (content, _) = SourceFile::open(root, file)?;
     let mut bytes = Vec::new();
     content.reader(0).take(MAX_MANIFEST_BYTES).read_to_end(&mut bytes)?;
-    let found = Manifest::parse(&file.name, &bytes).map(Arc::new);
+    let manifest = Manifest::parse(&file.name, &bytes).map(Arc::new);
     let mut parsed = PARSED.lock();
     if parsed.len() >= MAX_REMEMBERED {
         parsed.clear();
     }
-    parsed.insert(version, found.clone());
-    Ok(found)
+    parsed.insert(version, manifest.clone());
+    Ok(manifest)
 }
 
 /// Returns those of the files that are manifests.

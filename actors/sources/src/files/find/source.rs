@@ -20,7 +20,7 @@ use parquet::file::reader::{ChunkReader, Length};
 use tokio::runtime::Handle;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::file::{FileInfo, Root, found};
+use super::file::{FileInfo, Root, file_info};
 use super::hash::RunningHash;
 use super::local::CheckedPath;
 use crate::common::clock;
@@ -250,7 +250,7 @@ impl SourceFile {
                 let path = if dir.is_file() { dir.clone() } else { dir.join(&listed.name) };
                 let open = || {
                     let file = CheckedPath::find(&path, reach)?.open()?;
-                    let now = found(listed.name.clone(), &file.metadata()?);
+                    let now = file_info(listed.name.clone(), &file.metadata()?);
                     Ok((file, now))
                 };
                 let (file, now) = open().map_err(|e: io::Error| classify_io_error(&e))?;
@@ -360,7 +360,7 @@ impl SourceFile {
     pub fn changed(&self, then: &FileInfo) -> bool {
         match &self.inner {
             Inner::Local(file) => file.metadata().map_or(true, |m| {
-                let now = found(String::new(), &m);
+                let now = file_info(String::new(), &m);
                 (now.size, now.modified) != (then.size, then.modified)
             }),
             Inner::Remote(..) | Inner::Memory(_) | Inner::Cached(_) => false,

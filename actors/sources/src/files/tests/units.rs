@@ -81,8 +81,8 @@ fn delimiter_detection_prefers_commas() {
         ("D-1;Acme;100,00;Open", b';'),
         ("1,2,3", b','),
     ] {
-        let found = csv::read(line, true, None).dialect.delimiter;
-        assert_eq!(char::from(found), char::from(delimiter), "{line}");
+        let detected = csv::read(line, true, None).dialect.delimiter;
+        assert_eq!(char::from(detected), char::from(delimiter), "{line}");
     }
 }
 

@@ -321,7 +321,7 @@ fn a_million_objects_are_listed_in_bounded_memory() {
 proptest! {
     #[test]
     fn sketch_decodes_differences_or_reports_overflow(
-        both in prop::collection::hash_set(any::<u64>(), 0..3_000), one in 0..40u64, other in 0..40u64,
+        both in prop::collection::hash_set(any::<u64>(), 0..3_000), added_count in 0..40u64, other in 0..40u64,
     ) {
         let mut a = Sketch::new(40);
         let mut b = Sketch::new(40);
@@ -330,13 +330,13 @@ proptest! {
             a.add(key(n));
             b.add(key(n));
         }
-        let own: HashSet<Key> = (0..one).map(|n| Key::of(format!("a{n}").as_bytes())).collect();
-        own.iter().for_each(|k| a.add(*k));
+        let added: HashSet<Key> = (0..added_count).map(|n| Key::of(format!("a{n}").as_bytes())).collect();
+        added.iter().for_each(|k| a.add(*k));
         (0..other).for_each(|n| b.add(Key::of(format!("b{n}").as_bytes())));
         let b = Sketch::from_bytes(&b.bytes().collect::<Vec<_>>());
         match a.difference(&b) {
-            Some(decoded) => prop_assert_eq!(decoded, (own, other as usize)),
-            None => prop_assert!(one + other > 1, "{} and {}", one, other),
+            Some(decoded) => prop_assert_eq!(decoded, (added, other as usize)),
+            None => prop_assert!(added_count + other > 1, "{} and {}", added_count, other),
         }
     }
 }

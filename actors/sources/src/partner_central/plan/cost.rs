@@ -73,7 +73,7 @@ impl Limits {
                     continue;
                 }
             };
-            let own = work.lists + work.gets;
+            let stream_requests = work.lists + work.gets;
             let mut detail = format!("{} List calls", work.lists);
             if work.gets > 0 {
                 detail += &format!(", {} Get calls", work.gets);
@@ -88,8 +88,8 @@ impl Limits {
             streams.push(StreamPlan {
                 records: Some(work.records),
                 at_least: work.is_part,
-                requests: Some(own),
-                takes: Some(self.takes(requests_until_done(&all, own))),
+                requests: Some(stream_requests),
+                takes: Some(self.takes(requests_until_done(&all, stream_requests))),
                 detail,
                 ..named
             });
@@ -114,8 +114,8 @@ impl Limits {
 }
 
 /// Returns the total requests sent when one run finishes, if all run concurrently at equal rates.
-fn requests_until_done(all: &[u64], own: u64) -> u64 {
-    all.iter().map(|n| own.min(*n)).sum()
+fn requests_until_done(all: &[u64], requests: u64) -> u64 {
+    all.iter().map(|n| requests.min(*n)).sum()
 }
 
 #[cfg(test)]
@@ -147,7 +147,7 @@ mod tests {
     #[test]
     fn runs_that_share_a_pace_wait_for_each_other() {
         let all = [100, 10, 1_000];
-        assert_eq!(all.map(|own| requests_until_done(&all, own)), [210, 30, 1_110]);
+        assert_eq!(all.map(|requests| requests_until_done(&all, requests)), [210, 30, 1_110]);
         assert_eq!(requests_until_done(&[7], 7), 7);
     }
 

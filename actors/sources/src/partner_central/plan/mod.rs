@@ -53,7 +53,7 @@ pub async fn plan(
     }
     if !by_change.is_empty() {
         match estimator.changes(&by_change, scope).await {
-            Ok(found) => works.extend(found.into_iter().map(|(stream, work)| (stream, Ok(work)))),
+            Ok(estimates) => works.extend(estimates.into_iter().map(|(stream, work)| (stream, Ok(work)))),
             Err(e) if estimator.is_cut_off && works.is_empty() => return Err(e),
             Err(e) => {
                 let why = e.to_string();
@@ -199,9 +199,9 @@ impl Estimator<'_> {
                 .count() as u64;
             if since.is_part && scope != RunScope::Incremental {
                 // For a partial listing, the number of ingested keys may be a better estimate.
-                let known = self.source.known(*stream).await?.len();
-                work.gets = work.gets.max(known as u64);
-                work.lists = work.lists.max(pages_of(known));
+                let stored_count = self.source.known(*stream).await?.len();
+                work.gets = work.gets.max(stored_count as u64);
+                work.lists = work.lists.max(pages_of(stored_count));
             }
             if is_due(position) {
                 work.lists += if from.is_none() { work.lists } else { whole.lists };

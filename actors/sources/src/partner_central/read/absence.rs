@@ -19,39 +19,39 @@ pub struct Differences {
 /// comparable with row versions.
 pub fn compare(
     listed: &HashMap<Box<str>, Option<i64>>,
-    known: &Known,
+    stored: &Known,
     versions: bool,
     max_percent: u32,
 ) -> Differences {
-    let mut found = Differences::default();
+    let mut differences = Differences::default();
     for (id, changed) in listed {
-        let is_missed = match (known.get(id), changed) {
+        let is_missed = match (stored.get(id), changed) {
             (None, _) => true,
             (Some(version), Some(changed)) => versions && version < changed,
             (Some(_), None) => false,
         };
         if is_missed {
-            found.missed.push(id.to_string());
+            differences.missed.push(id.to_string());
         }
     }
-    found.absent = known
+    differences.absent = stored
         .iter()
         .filter(|(id, _)| !listed.contains_key(*id))
         .map(|(id, v)| (id.to_string(), *v))
         .collect();
-    let absent = found.absent.len() as u64;
-    let all = known.len() as u64;
+    let absent = differences.absent.len() as u64;
+    let all = stored.len() as u64;
     if absent * 100 > all * u64::from(max_percent) {
-        found.refused = Some(format!(
+        differences.refused = Some(format!(
             "{absent} of {all} known keys are missing from the source, which exceeds the \
              limit of {max_percent}%, so no rows were deleted; if the deletions are intended, \
              raise max_delete_percent and start a full run"
         ));
-        found.absent.clear();
+        differences.absent.clear();
     }
-    found.missed.sort_unstable();
-    found.absent.sort_unstable();
-    found
+    differences.missed.sort_unstable();
+    differences.absent.sort_unstable();
+    differences
 }
 
 /// Returns the message for deletions that are skipped because some entries have no readable key.
@@ -87,9 +87,9 @@ mod tests {
             ("older", Some(3)),
         ]);
         let have = known(&[("newer", 4), ("same", 5), ("undated", 9), ("older", 4), ("gone", 2)]);
-        let found = compare(&list, &have, true, 20);
+        let differences = compare(&list, &have, true, 20);
         assert_eq!(
-            found,
+            differences,
             Differences {
                 missed: vec!["new".into(), "newer".into()],
                 absent: vec![("gone".into(), 2)],
@@ -104,8 +104,8 @@ mod tests {
     fn deletions_above_the_limit_are_refused() {
         let have = known(&[("a", 1), ("b", 1), ("c", 1), ("d", 1), ("e", 1)]);
         let list = listed(&[("a", Some(1)), ("b", Some(1)), ("c", Some(1))]);
-        let found = compare(&list, &have, true, 20);
-        assert!(found.absent.is_empty() && found.refused.is_some_and(|why| why.contains("2 of 5")));
+        let differences = compare(&list, &have, true, 20);
+        assert!(differences.absent.is_empty() && differences.refused.is_some_and(|why| why.contains("2 of 5")));
         assert_eq!(compare(&list, &have, true, 40).absent.len(), 2);
         // An empty listing is subject to the same limit.
         assert!(compare(&listed(&[]), &have, true, 99).refused.is_some());

@@ -184,9 +184,9 @@ impl ChangesReader {
         }
         let mut records = Records::default();
         let mut back = Vec::new();
-        let mut held = None;
+        let mut deferred_error = None;
         for (wanted, call, response) in responses {
-            if held.is_some() {
+            if deferred_error.is_some() {
                 // Preserve order by requeueing everything after a failed call.
                 back.push(wanted);
                 continue;
@@ -213,7 +213,7 @@ impl ChangesReader {
                     );
                 }
                 Err(e) => {
-                    held = Some(e);
+                    deferred_error = Some(e);
                     back.push(wanted);
                 }
             }
@@ -221,21 +221,21 @@ impl ChangesReader {
         back.into_iter().rev().for_each(|w| self.queue_of(is_background).push_front(w));
         if records.is_empty() {
             // Checkpoint the completed calls even though they produced no records.
-            return match held {
+            return match deferred_error {
                 Some(e) => Err(e),
                 None => records.finish(&self.position).map(Some).map_err(RequestError::Failed),
             };
         }
-        self.held = held;
+        self.held = deferred_error;
         Ok(Some(records.finish(&self.position).map_err(RequestError::Failed)?))
     }
 
     fn read(&mut self, wanted: &PendingFetch, response: &Response) {
         // The record may have changed again since it was listed.
-        let own = (self.stream == Stream::Opportunity)
+        let changed_in_body = (self.stream == Stream::Opportunity)
             .then(|| pages::changed_in(&response.body))
             .flatten();
-        self.done(wanted, own.max(wanted.changed));
+        self.done(wanted, changed_in_body.max(wanted.changed));
     }
 
     fn push_tombstone(&mut self, wanted: &PendingFetch, records: &mut Records) {

@@ -203,7 +203,7 @@ impl ListReader {
             responses.into_iter().rev().for_each(|(item, ..)| self.queue.push_front(item));
             return Err(why);
         }
-        let mut held = None;
+        let mut deferred_error = None;
         let mut back = Vec::new();
         for (item, call, response) in responses {
             let hash = hash(&item);
@@ -229,7 +229,7 @@ impl ListReader {
                     self.sent.insert(item.id.as_str().into(), hash);
                 }
                 Err(e) => {
-                    held.get_or_insert(e);
+                    deferred_error.get_or_insert(e);
                     back.push(item);
                 }
             }
@@ -237,9 +237,9 @@ impl ListReader {
         back.into_iter().rev().for_each(|item| self.queue.push_front(item));
         self.end_comparison();
         if records.is_empty() {
-            return held.map_or(Ok(None), Err);
+            return deferred_error.map_or(Ok(None), Err);
         }
-        self.held = held;
+        self.held = deferred_error;
         Ok(Some(records.finish(&self.position).map_err(RequestError::Failed)?))
     }
 
@@ -298,9 +298,9 @@ impl ListReader {
             now_seconds(),
         );
         let percent = self.source.config.max_delete_percent;
-        let found = if due {
-            let known = self.source.known(self.stream).await.map_err(RequestError::Failed)?;
-            compare(listed, &known, false, percent)
+        let differences = if due {
+            let stored = self.source.known(self.stream).await.map_err(RequestError::Failed)?;
+            compare(listed, &stored, false, percent)
         } else {
             // Between reconciliations, detect deletions among the entries that this reader
             // delivered.
@@ -311,7 +311,7 @@ impl ListReader {
                 percent,
             )
         };
-        if let Some(why) = found.refused {
+        if let Some(why) = differences.refused {
             if due {
                 self.position.mark_swept(self.scan, now_seconds());
             }
@@ -324,7 +324,7 @@ impl ListReader {
         self.is_comparing = due;
         if due && get_call(self.stream, "").is_some() {
             // Fetch listed keys that are missing from the table, regardless of modification time.
-            let wanted = found.missed.into_iter().filter(|id| !self.sent.contains_key(id.as_str()));
+            let wanted = differences.missed.into_iter().filter(|id| !self.sent.contains_key(id.as_str()));
             self.queue.extend(wanted.map(|id| Item {
                 changed: listed.get(id.as_str()).copied().flatten(),
                 id,
@@ -333,7 +333,7 @@ impl ListReader {
         }
         let mut absent: Vec<(String, Option<i64>)> = Vec::new();
         let mut missing = HashSet::new();
-        for (id, version) in found.absent {
+        for (id, version) in differences.absent {
             if due || self.missing.contains(id.as_str()) {
                 absent.push((id, due.then_some(version)));
             } else {

@@ -115,28 +115,28 @@ impl Sweep {
         stream: Stream,
         basis: Basis<'_>,
     ) -> Result<Found, RequestError> {
-        let known = source.known(stream).await.map_err(RequestError::Failed)?;
+        let stored = source.known(stream).await.map_err(RequestError::Failed)?;
         let listed = std::mem::take(&mut self.listed);
         let closed = std::mem::take(&mut self.closed);
         // AWS summaries have no modification time, so a listing cannot detect missed ones.
-        let mut found = compare(
+        let mut differences = compare(
             &listed,
-            &known,
+            &stored,
             stream == Stream::Opportunity,
             source.config.max_delete_percent,
         );
         if stream == Stream::AwsSummary {
-            found.missed.clear();
+            differences.missed.clear();
         }
         if self.unreadable > 0 {
-            found.absent.clear();
-            found.refused = Some(unreadable(self.unreadable));
+            differences.absent.clear();
+            differences.refused = Some(unreadable(self.unreadable));
         }
         let changed = |id: &str| listed.get(id).copied().flatten();
-        found.missed.retain(|id| !matches!((basis.fresh.get(id.as_str()), changed(id)), (Some(read), Some(c)) if *read >= c));
+        differences.missed.retain(|id| !matches!((basis.fresh.get(id.as_str()), changed(id)), (Some(read), Some(c)) if *read >= c));
         let differs = |id: String, changed| PendingFetch { id, changed, reason: Reason::Differs };
-        let missed = found.missed.into_iter().map(|id| differs(id.clone(), changed(&id)));
-        let absent = found.absent.into_iter().map(|(id, version)| differs(id, Some(version)));
+        let missed = differences.missed.into_iter().map(|id| differs(id.clone(), changed(&id)));
+        let absent = differences.absent.into_iter().map(|(id, version)| differs(id, Some(version)));
         let wanted = missed.chain(absent).collect();
 
         let mut turns = Vec::new();
@@ -153,7 +153,7 @@ impl Sweep {
             turns = ids.into_iter().map(turn).collect();
         }
         self.stage = Stage::Done(turns);
-        Ok(Found { wanted, refused: found.refused })
+        Ok(Found { wanted, refused: differences.refused })
     }
 
     async fn list(

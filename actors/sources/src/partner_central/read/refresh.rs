@@ -56,9 +56,9 @@ mod tests {
         .into();
         let closed: HashSet<Box<str>> =
             listed.keys().filter(|id| id.starts_with("closed")).cloned().collect();
-        let mut found: Vec<&str> = may_change(&listed, &closed).collect();
-        found.sort_unstable();
-        assert_eq!(found, ["closed-just-now", "closed-lately", "open", "undated"]);
+        let mut changeable: Vec<&str> = may_change(&listed, &closed).collect();
+        changeable.sort_unstable();
+        assert_eq!(changeable, ["closed-just-now", "closed-lately", "open", "undated"]);
         assert_eq!(may_change(&HashMap::new(), &closed).count(), 0);
     }
 

@@ -144,15 +144,15 @@ impl TableReader {
             }
         }
         let names: Vec<&str> = columns.iter().map(String::as_str).collect();
-        let found = rows(client, &self.table.rows_query(&keys, &names)).await?;
-        let bytes: usize = found.iter().map(size).sum();
+        let fetched = rows(client, &self.table.rows_query(&keys, &names)).await?;
+        let bytes: usize = fetched.iter().map(size).sum();
         let ahead = match bytes < PAGE_BYTES {
-            true => (PAGE_BYTES / 2 * found.len().max(1) / bytes.max(1)).min(8 * keys.len()),
+            true => (PAGE_BYTES / 2 * fetched.len().max(1) / bytes.max(1)).min(8 * keys.len()),
             false => 0,
         };
         let deleted = keys.iter().filter(|_| bytes < PAGE_BYTES).map(|key| (key.clone(), None));
         let mut rows: HashMap<_, _> = deleted.collect();
-        for row in found {
+        for row in fetched {
             let key = row.get(1).and_then(|at| keys.get(at.parse::<usize>().ok()?));
             rows.extend(key.map(|key| (key.clone(), Some(row))));
         }

@@ -97,7 +97,7 @@ pub fn text(value: &ColumnData) -> Option<&str> {
 }
 
 fn retained<T>(all: impl IntoIterator<Item = T>, is_retained: &[bool]) -> Vec<T> {
-    all.into_iter().zip(is_retained).filter_map(|(one, keeps)| keeps.then_some(one)).collect()
+    all.into_iter().zip(is_retained).filter_map(|(element, keeps)| keeps.then_some(element)).collect()
 }
 
 impl Decoder {
@@ -160,8 +160,8 @@ impl Decoder {
     /// Gives renamed columns their current names, because no pack reads a name that was never seen.
     /// The log has no attribute numbers, but a column without a gap to its neighbor has kept its place.
     fn restore_names(&self, sent: &mut [Column]) {
-        let own = &self.table.columns;
-        let number = |sent: &Column| own.iter().find(|c| c.name == sent.name).map(|c| c.number);
+        let table_columns = &self.table.columns;
+        let number = |sent: &Column| table_columns.iter().find(|c| c.name == sent.name).map(|c| c.number);
         for at in 0..sent.len() {
             let before = at.checked_sub(1).map_or(Some(0), |before| number(&sent[before]));
             let after = sent.get(at + 1).and_then(number);
@@ -171,7 +171,7 @@ impl Decoder {
                     && !self.table.key.contains(&c.name)
                     && sent.iter().all(|other| other.name != c.name)
             };
-            if let Some(column) = own.iter().find(is_same).filter(|_| number(&sent[at]).is_none()) {
+            if let Some(column) = table_columns.iter().find(is_same).filter(|_| number(&sent[at]).is_none()) {
                 sent[at].name.clone_from(&column.name);
             }
         }
@@ -276,16 +276,16 @@ impl Decoder {
                     columns = retained(columns, &is_inherited);
                     self.inherited.insert(relation_id, is_inherited);
                 }
-                let is_sent = |own: &Column| columns.iter().any(|sent| sent.name == own.name);
-                let own = &self.table.columns;
-                let is_leading = columns.len() <= own.len()
-                    && columns.iter().zip(own).all(|(sent, own)| sent.name == own.name);
+                let is_sent = |table_column: &Column| columns.iter().any(|sent| sent.name == table_column.name);
+                let table_columns = &self.table.columns;
+                let is_leading = columns.len() <= table_columns.len()
+                    && columns.iter().zip(table_columns).all(|(sent, table_column)| sent.name == table_column.name);
                 match is_leading {
                     true => self.reordered.remove(&relation_id),
                     false => self.reordered.insert(relation_id),
                 };
                 let is_earlier = is_leading && self.checked.is_some_and(|n| columns.len() >= n);
-                match is_earlier || own.iter().all(is_sent) {
+                match is_earlier || table_columns.iter().all(is_sent) {
                     true => self.altered.remove(&relation_id),
                     false => self.altered.insert(relation_id),
                 };
@@ -350,15 +350,15 @@ mod tests {
     fn read(mut place: WalPosition) -> Vec<(String, WalPosition)> {
         let table = Table { id: 7, key: vec!["id".to_owned()], ..Table::default() };
         let mut decoder = Decoder::new(Arc::new(table), None);
-        let mut found = Vec::new();
+        let mut keyed_places = Vec::new();
         // The second transaction commits exactly at the end LSN of the first.
         for message in [transaction(100, b"abc"), transaction(108, b"de")].concat() {
             let change = decoder.take(message.into(), &mut place).unwrap();
             if let Some(Change::Row { upserted: Some((key, _)), .. }) = change {
-                found.push((key.concat(), place));
+                keyed_places.push((key.concat(), place));
             }
         }
-        found
+        keyed_places
     }
 
     #[test]

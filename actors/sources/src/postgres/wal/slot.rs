@@ -140,13 +140,13 @@ impl<'a> Slots<'a> {
         let suffix = now.started;
         let timeout = if now.is_standby { "statement" } else { "lock" };
         let lock = xxh3_64(prefix.as_bytes()) >> 1;
-        let own = format!("pg_replication_slots WHERE starts_with(slot_name::text, '{prefix}')");
+        let matching_slots = format!("pg_replication_slots WHERE starts_with(slot_name::text, '{prefix}')");
         let sql = format!(
             "SELECT set_config('{timeout}_timeout', '{seconds}s', true);
              SELECT pg_advisory_xact_lock({lock});
-             SELECT pg_drop_replication_slot(slot_name) FROM {own} AND NOT {IS_USABLE};
+             SELECT pg_drop_replication_slot(slot_name) FROM {matching_slots} AND NOT {IS_USABLE};
              SELECT pg_create_logical_replication_slot('{prefix}{suffix:x}', 'pgoutput'{failover})
-             WHERE NOT EXISTS (SELECT FROM {own})"
+             WHERE NOT EXISTS (SELECT FROM {matching_slots})"
         );
         self.client.batch_execute(&sql).await.map_err(|e| match e.code() {
             Some(&SqlState::QUERY_CANCELED) if now.is_standby => wait(

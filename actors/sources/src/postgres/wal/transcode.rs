@@ -55,12 +55,12 @@ fn rewritten(message: &[u8], encoding: &Encoding) -> Result<Bytes, SourceError> 
 
 /// Locates the text in a message.
 fn texts(message: &[u8]) -> Result<Vec<Range<usize>>, SourceError> {
-    let found = match message.first() {
+    let text_ranges = match message.first() {
         Some(b'R') => names(message),
         Some(b'I' | b'U' | b'D') => values(message),
         _ => Some(Vec::new()),
     };
-    found.ok_or_else(|| retry("pgoutput: a message is truncated".to_owned()))
+    text_ranges.ok_or_else(|| retry("pgoutput: a message is truncated".to_owned()))
 }
 
 fn names(message: &[u8]) -> Option<Vec<Range<usize>>> {
@@ -69,18 +69,18 @@ fn names(message: &[u8]) -> Option<Vec<Range<usize>>> {
     let table = name(schema.end + 1)?;
     // The zero byte precedes the replica identity and the number of columns.
     let mut at = table.end + 4;
-    let mut found = vec![schema, table];
+    let mut ranges = vec![schema, table];
     while at < message.len() {
         // A column has flags, a name, a type and a modifier.
         let column = name(at + 1)?;
         at = column.end + 9;
-        found.push(column);
+        ranges.push(column);
     }
-    Some(found)
+    Some(ranges)
 }
 
 fn values(message: &[u8]) -> Option<Vec<Range<usize>>> {
-    let mut found = Vec::new();
+    let mut ranges = Vec::new();
     let mut at = HEADER;
     while at < message.len() {
         // A row has a mark for old or new, and the number of its values.
@@ -93,11 +93,11 @@ fn values(message: &[u8]) -> Option<Vec<Range<usize>>> {
                 let length = u32::from_be_bytes(*message.get(at..)?.first_chunk::<4>()?);
                 let start = at + 4;
                 at = start + length as usize;
-                found.push(start..at);
+                ranges.push(start..at);
             }
         }
     }
-    (at == message.len()).then_some(found)
+    (at == message.len()).then_some(ranges)
 }
 
 #[cfg(test)]
@@ -106,16 +106,16 @@ mod tests {
 
     use super::*;
 
-    fn found(message: &[u8]) -> Option<Vec<&[u8]>> {
+    fn text_parts(message: &[u8]) -> Option<Vec<&[u8]>> {
         Some(texts(message).ok()?.into_iter().map(|range| &message[range]).collect())
     }
 
     #[test]
     fn only_names_and_values_are_text() {
         let relation = b"R\0\0\0\xe9s\0t\0d\0\x02\x01a\0\0\0\0\xe9\0\0\0\0\0bc\0\0\0\0\0\0\0\0\0";
-        assert_eq!(found(relation), Some(vec![&b"s"[..], b"t", b"a", b"bc"]));
+        assert_eq!(text_parts(relation), Some(vec![&b"s"[..], b"t", b"a", b"bc"]));
         let update = b"U\0\0\0\xe9K\0\x02t\0\0\0\x01anN\0\x02ut\0\0\0\x02\xe9t";
-        assert_eq!(found(update), Some(vec![&b"a"[..], b"\xe9t"]));
-        assert_eq!(found(&update[..update.len() - 1]), None);
+        assert_eq!(text_parts(update), Some(vec![&b"a"[..], b"\xe9t"]));
+        assert_eq!(text_parts(&update[..update.len() - 1]), None);
     }
 }

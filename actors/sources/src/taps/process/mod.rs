@@ -62,8 +62,8 @@ impl Folder {
         sweep();
         let name = format!("{FOLDER}{}-{}", std::process::id(), uuid::Uuid::new_v4());
         let path = std::env::temp_dir().join(name);
-        let made = DirBuilder::new().mode(0o700).create(&path);
-        made.map_err(|e| io_error("cannot create the tap's temporary directory", &e))?;
+        let created = DirBuilder::new().mode(0o700).create(&path);
+        created.map_err(|e| io_error("cannot create the tap's temporary directory", &e))?;
         Ok(Self(path))
     }
 
@@ -91,12 +91,12 @@ pub fn sweep() {
 
 fn delete_abandoned() {
     // A restarted container has the same process ID.
-    let own = std::process::id().to_string();
-    let Ok(found) = std::fs::read_dir(std::env::temp_dir()) else { return };
-    for path in found.flatten().map(|entry| entry.path()) {
+    let process_id = std::process::id().to_string();
+    let Ok(entries) = std::fs::read_dir(std::env::temp_dir()) else { return };
+    for path in entries.flatten().map(|entry| entry.path()) {
         let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
         let node = name.strip_prefix(FOLDER).and_then(|rest| rest.split('-').next());
-        if node.is_some_and(|node| node == own || !Path::new("/proc").join(node).exists()) {
+        if node.is_some_and(|node| node == process_id || !Path::new("/proc").join(node).exists()) {
             drop(Folder(path));
         }
     }

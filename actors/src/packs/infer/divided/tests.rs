@@ -36,8 +36,8 @@ fn examine(batches: &[RawBatch], lag: usize) -> Pass {
     let mut added = 0;
     for (at, batch) in batches.iter().enumerate() {
         let from = at.checked_sub(lag).and_then(|earlier| snapshots[earlier].as_ref()).map(sent);
-        let findings = from.as_ref().and_then(|from| from.examine(batch)).map(|own| sent(&own));
-        if from.as_ref().zip(findings).is_some_and(|(from, own)| state.add(from, own)) {
+        let findings = from.as_ref().and_then(|from| from.examine(batch)).map(|findings| sent(&findings));
+        if from.as_ref().zip(findings).is_some_and(|(from, findings)| state.add(from, findings)) {
             added += 1;
             snapshots.push(from);
         } else {
@@ -86,7 +86,7 @@ proptest! {
         rows in 1..20_usize,
         lag in 1..4_usize,
     ) {
-        let id = |at: usize| repeated.filter(|own| own.0 == at).map_or(at + 1, |own| own.1);
+        let id = |at: usize| repeated.filter(|pair| pair.0 == at).map_or(at + 1, |pair| pair.1);
         let lines = values.iter().enumerate().map(|(at, value)| format!("{}|{value}", id(at)));
         compare(&Vec::from_iter(lines), rows, lag);
     }

@@ -26,12 +26,12 @@ pub(super) fn rows(entities: &[&Entity], decoded: &RecordBatch, is_csv: bool) ->
             continue;
         }
         let values = texts(decoded, path).ok()?;
-        let own = distinct_patterns(&values, def.kind, is_csv);
+        let patterns = distinct_patterns(&values, def.kind, is_csv);
         let is_fraction = matches!(def.kind, FieldType::Float | FieldType::Decimal { .. });
-        if is_csv && is_fraction && may_have_synonyms(&values, &own) {
+        if is_csv && is_fraction && may_have_synonyms(&values, &patterns) {
             return None;
         }
-        rows.extend(own);
+        rows.extend(patterns);
     }
     rows.sort_unstable();
     rows.dedup();
@@ -53,8 +53,8 @@ fn distinct_patterns(values: &StringArray, kind: FieldType, is_csv: bool) -> Vec
             }
             _ => false,
         };
-        let own = pattern(text.as_bytes()) ^ u64::from(loses_digits);
-        if std::mem::replace(&mut recent[(own >> 56) as usize], own) != own && seen.insert(own) {
+        let text_pattern = pattern(text.as_bytes()) ^ u64::from(loses_digits);
+        if std::mem::replace(&mut recent[(text_pattern >> 56) as usize], text_pattern) != text_pattern && seen.insert(text_pattern) {
             rows.push(row as u32);
         }
     }

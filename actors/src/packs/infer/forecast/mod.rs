@@ -69,7 +69,7 @@ fn after_date(text: &[u8]) -> Option<&[u8]> {
 /// Returns the rest of a text that starts with a pattern, in which `9` stands for any digit.
 fn after_pattern<'a>(text: &'a [u8], pattern: &[u8]) -> Option<&'a [u8]> {
     let (start, rest) = text.split_at_checked(pattern.len())?;
-    let fits = |(own, wanted): (&u8, &u8)| own == wanted || *wanted == b'9' && own.is_ascii_digit();
+    let fits = |(byte, wanted): (&u8, &u8)| byte == wanted || *wanted == b'9' && byte.is_ascii_digit();
     start.iter().zip(pattern).all(fits).then_some(rest)
 }
 
@@ -110,9 +110,9 @@ impl Form {
                 text.eq_ignore_ascii_case(b"true") || text.eq_ignore_ascii_case(b"false")
             }
             Self::Integer => number_parts(text).is_some_and(|(_, places)| places.is_empty()),
-            Self::Padded(places) => fraction(places).is_some_and(|own| own.len() == places),
+            Self::Padded(places) => fraction(places).is_some_and(|digits| digits.len() == places),
             Self::Shortest(places) => {
-                fraction(places).is_some_and(|own| !matches!(own, [_, .., b'0']))
+                fraction(places).is_some_and(|digits| !matches!(digits, [_, .., b'0']))
             }
             Self::Date => after_date(text).is_some_and(<[u8]>::is_empty),
             Self::Instant => matches!(zone(text), Some([b'Z' | b'+' | b'-', ..])),
@@ -169,7 +169,7 @@ impl Forecast {
             let forms = Form::candidates(field).into_iter();
             let expected = forms
                 .map(|form| Expected { form, is_required })
-                .find(|own| batches.iter().all(|cells| own.holds(cells, &field.from)))?;
+                .find(|expected| batches.iter().all(|cells| expected.holds(cells, &field.from)))?;
             columns.insert(field.from.clone(), expected);
         }
         (table.key.is_empty() || keys_ascend(beginning)).then_some(Self(columns))
@@ -183,7 +183,7 @@ impl Forecast {
 
     /// Returns whether a validated batch is as expected. Only the merge finds repeated keys.
     pub fn holds(&self, output: &PipelineOutput) -> bool {
-        let has_forms = |cells| self.0.iter().all(|(name, own)| own.holds(cells, name));
+        let has_forms = |cells| self.0.iter().all(|(name, expected)| expected.holds(cells, name));
         output.counts.read == 0 || clean_cells(output).is_some_and(has_forms)
     }
 }

@@ -95,7 +95,7 @@ impl KeyColumns {
             true => KeyForm::widened(of),
             false => KeyForm::new(of),
         };
-        self.types.iter().map(|own| own.as_ref().map(form)).collect()
+        self.types.iter().map(|key_type| key_type.as_ref().map(form)).collect()
     }
 }
 
@@ -195,7 +195,7 @@ impl KeyCheck {
         self.evidence.is_row_number &= keys.values == 0 || keys.after == Some(self.in_file);
         self.in_file += keys.values;
         self.ascent =
-            self.ascent.take().zip(keys.ascent).and_then(|(own, next)| own.followed_by(next));
+            self.ascent.take().zip(keys.ascent).and_then(|(ascent, next)| ascent.followed_by(next));
     }
 
     /// Also checks the records in which these key columns are empty.

@@ -159,9 +159,9 @@ pub(super) fn is_modification_time(name: &str) -> bool {
 /// Finds the time at which the whole record was last modified, unlike `password_changed_at`.
 pub fn version(table: &str, fields: &[Field]) -> Option<usize> {
     let is_own = |word: &str| {
-        OWN_TIME.split(' ').any(|own| own == word)
+        OWN_TIME.split(' ').any(|time_word| time_word == word)
             || is_about(table, word)
-            || table.split('_').any(|own| own == word)
+            || table.split('_').any(|table_word| table_word == word)
             || fields[0].name.strip_suffix("_id") == Some(word)
     };
     let candidates = fields.iter().enumerate().filter(|(_, f)| {

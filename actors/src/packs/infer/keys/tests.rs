@@ -42,8 +42,8 @@ fn only_a_column_named_after_the_table_is_guessed() {
         ("accounts_monthly", "account_id", false),
         ("invoices", "paid", false),
     ] {
-        let found = table(name, &format!("{column},n K-1,1 K-2,1"));
-        assert_eq!(found.key == [0], is_key, "{column} in {name}");
+        let inferred = table(name, &format!("{column},n K-1,1 K-2,1"));
+        assert_eq!(inferred.key == [0], is_key, "{column} in {name}");
     }
 }
 
@@ -101,13 +101,13 @@ fn keys_that_earlier_releases_guessed_need_confirmation() {
         ("day,shop_id 2026-01-01,5", vec![0, 1], true),
         ("sku,n S1,1", vec![0], true),
     ] {
-        let found = Table { key, ..table("sales", text) };
-        let files = new_pack(&found, Identity::Guessed);
+        let inferred = Table { key, ..table("sales", text) };
+        let files = new_pack(&inferred, Identity::Guessed);
         let mut stored = Stored::new(files, "sales", Some(false)).unwrap();
         let merges = |stored: &Stored| {
             let load = Load { choice: &Choice::Automatic, stored: Some(stored), replaces: false };
-            let key = load.candidate(&found).unwrap();
-            load.decide(&mut found.clone(), key, Evidence::default()).is_ok()
+            let key = load.candidate(&inferred).unwrap();
+            load.decide(&mut inferred.clone(), key, Evidence::default()).is_ok()
         };
         assert_eq!(merges(&stored), is_accepted, "{text}");
         let columns = stored.key_columns();

@@ -46,12 +46,12 @@ fn words(within: &Entity, path: &Path) -> String {
 
 /// Returns whether the user has dropped the column or table of a path, or all of those around it.
 fn is_dropped(entity: &Entity, path: &Path) -> bool {
-    let is_read = |known: &Path| {
-        entity.fields().iter().filter_map(source_path).any(|read| read.0.starts_with(&known.0))
+    let is_read = |known_path: &Path| {
+        entity.fields().iter().filter_map(source_path).any(|read| read.0.starts_with(&known_path.0))
     };
-    let is_list = |known: &Path| path.0.strip_prefix(&known.0[..]) == Some(&[Segment::Each][..]);
-    let mut around = entity.known().iter().filter(|known| path.0.starts_with(&known.0));
-    around.any(|known| known.0 == path.0 || is_list(known) || !is_read(known))
+    let is_list = |known_path: &Path| path.0.strip_prefix(&known_path.0[..]) == Some(&[Segment::Each][..]);
+    let mut around = entity.known().iter().filter(|known_path| path.0.starts_with(&known_path.0));
+    around.any(|known_path| known_path.0 == path.0 || is_list(known_path) || !is_read(known_path))
 }
 
 impl Survey {
@@ -79,11 +79,11 @@ impl<'a> Nesting<'a> {
         if root.origin.as_ref().map(|origin| origin.nested).unwrap_or_default() != survey.mode {
             root.origin.get_or_insert_default().nested = survey.mode;
         }
-        for (each, surveyed) in survey.tables() {
-            let each = Path::parse(each).ok();
-            let mut entity = self.entity_at(table, each.as_ref())?;
-            if let Some(each) = each.filter(|each| entity.is_none() && survey.leads_to(each)) {
-                entity = self.add_child(table, &each)?;
+        for (list_path, surveyed) in survey.tables() {
+            let list_path = Path::parse(list_path).ok();
+            let mut entity = self.entity_at(table, list_path.as_ref())?;
+            if let Some(list_path) = list_path.filter(|list_path| entity.is_none() && survey.leads_to(list_path)) {
+                entity = self.add_child(table, &list_path)?;
             }
             let Some(entity) = entity else { continue };
             self.adapt(&entity, survey, Table { name: entity.table().to_owned(), ..surveyed })?;
@@ -106,42 +106,42 @@ impl<'a> Nesting<'a> {
     }
 
     /// Returns a table's own entity, or its child for these elements.
-    fn entity_at(&self, table: &str, each: Option<&Path>) -> Result<Option<Entity>, String> {
+    fn entity_at(&self, table: &str, list_path: Option<&Path>) -> Result<Option<Entity>, String> {
         let is_wanted = |entity: &&Entity| {
-            entity.root().table() == table && entity.list().map(|list| &list.each) == each
+            entity.root().table() == table && entity.list().map(|list| &list.each) == list_path
         };
         Ok(self.pack()?.entities().iter().find(is_wanted).cloned())
     }
 
     /// Adds the entity for a list, with the columns that identify its rows.
-    fn add_child(&mut self, table: &str, each: &Path) -> Result<Option<Entity>, String> {
-        let levels = each.levels();
+    fn add_child(&mut self, table: &str, list_path: &Path) -> Result<Option<Entity>, String> {
+        let levels = list_path.levels();
         let parent = self.entity_at(table, levels.iter().rev().nth(1))?;
-        let Some(parent) = parent.filter(|parent| !is_dropped(parent, each)) else {
+        let Some(parent) = parent.filter(|parent| !is_dropped(parent, list_path)) else {
             return Ok(None);
         };
         self.taken.extend(self.draft.entities.iter().flat_map(|e| [&e.name, &e.table]).cloned());
-        let name = stream_table_name(&format!("{}_{}", parent.table(), words(&parent, each)));
+        let name = stream_table_name(&format!("{}_{}", parent.table(), words(&parent, list_path)));
         let name = distinct(name, self.taken);
         let mut names = HashSet::new();
         let mut fields = self.key_columns(parent.root(), &mut names)?;
         for level in &levels {
             let list = level.field_names().last().unwrap_or_default();
             let name = distinct(column_name(&format!("{list}_position")), &mut names);
-            let from = if level == each { "$position".to_owned() } else { level.position_member() };
+            let from = if level == list_path { "$position".to_owned() } else { level.position_member() };
             fields.push(ColumnDraft::inferred(name, from, "int64".to_owned()));
         }
         self.draft.entities.push(EntityDraft {
             name: name.clone(),
             table: name.clone(),
             parent: Some(parent.name().to_owned()),
-            each: Some(each.primary_text()),
+            each: Some(list_path.primary_text()),
             origin: Some(Origin::default()),
             fields,
             ..EntityDraft::default()
         });
-        self.notices.push(format!("new table {name} for the elements of {each}"));
-        self.entity_at(table, Some(each))
+        self.notices.push(format!("new table {name} for the elements of {list_path}"));
+        self.entity_at(table, Some(list_path))
     }
 
     /// Returns the columns by which a child refers to the rows of its root.

@@ -127,11 +127,11 @@ impl Survey {
         if !self.shapes.contains_key(path) && self.shapes.len() < MAX_PATHS {
             self.shapes.insert(path.to_owned(), shape);
         }
-        let Some(known) = self.shapes.get_mut(path) else { return };
-        if *known != shape {
+        let Some(recorded) = self.shapes.get_mut(path) else { return };
+        if *recorded != shape {
             self.mixed.insert(path.to_owned());
         }
-        *known = shape.max(*known);
+        *recorded = shape.max(*recorded);
         match shape {
             Shape::Opaque => {}
             Shape::Object => {
@@ -147,18 +147,18 @@ impl Survey {
     }
 
     fn take_list(&mut self, path: &str, text: &str, inside: Depth) {
-        let each = format!("{path}[*]");
-        let at = self.tables.iter().position(|rows| rows.each == each).unwrap_or(self.tables.len());
+        let list_path = format!("{path}[*]");
+        let at = self.tables.iter().position(|rows| rows.each == list_path).unwrap_or(self.tables.len());
         if at > MAX_CHILD_TABLES {
             self.shapes.insert(path.to_owned(), Shape::Opaque);
             return;
         }
         if at == self.tables.len() {
-            self.tables.push(Rows { each: each.clone(), columns: Columns::default() });
+            self.tables.push(Rows { each: list_path.clone(), columns: Columns::default() });
         }
         for element in serde_json::from_str::<Vec<&RawValue>>(text).unwrap_or_default() {
             let mut row = Members(Vec::new());
-            self.take_value(each.clone(), element, inside, &mut row);
+            self.take_value(list_path.clone(), element, inside, &mut row);
             self.tables[at].columns.take_members(&row, false, &mut |_, _, _| {});
         }
     }

@@ -51,7 +51,7 @@ fn is_inferred(def: &FieldDef) -> bool {
 fn has_zone(format: &Format) -> bool {
     match format {
         Format::Any(all) => all.iter().any(has_zone),
-        one => matches!(one, Format::Clocks(_) | Format::Time { zone: Some(_), .. }),
+        single => matches!(single, Format::Clocks(_) | Format::Time { zone: Some(_), .. }),
     }
 }
 

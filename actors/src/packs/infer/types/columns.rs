@@ -48,7 +48,7 @@ impl Columns {
 
     /// Returns what was counted since an earlier state, or `None` if anything else has changed.
     pub fn since(&self, earlier: &Self) -> Option<Growth> {
-        let since = |(at, own): (usize, &Column)| own.since(earlier.columns.get(at)?);
+        let since = |(at, column): (usize, &Column)| column.since(earlier.columns.get(at)?);
         let columns = self.columns.iter().enumerate().map(since).collect::<Option<_>>()?;
         Some(Growth { records: self.records - earlier.records, columns })
     }
@@ -57,11 +57,11 @@ impl Columns {
     pub fn grow(&mut self, earlier: &Self, growth: Growth) -> bool {
         let mut columns = self.columns.iter().zip(&earlier.columns).zip(&growth.columns);
         if self.count() != earlier.count()
-            || !columns.all(|((own, old), new)| own.accepts(old, new))
+            || !columns.all(|((column, old), new)| column.accepts(old, new))
         {
             return false;
         }
-        self.columns.iter_mut().zip(growth.columns).for_each(|(own, new)| own.add(new));
+        self.columns.iter_mut().zip(growth.columns).for_each(|(column, new)| column.add(new));
         self.records += growth.records;
         true
     }
@@ -82,9 +82,9 @@ impl Columns {
         places
     }
 
-    /// Examines a batch, and passes the record number, column and text of each value to `each`.
+    /// Examines a batch, and passes the record number, column and text of each value to `visit`.
     /// A generic loop would be compiled in the command line's crate, which is optimised for size.
-    pub fn take(&mut self, batch: &RawBatch, each: &mut dyn FnMut(u64, usize, &str)) {
+    pub fn take(&mut self, batch: &RawBatch, visit: &mut dyn FnMut(u64, usize, &str)) {
         let before = self.value_counts();
         if let (PayloadFormat::Csv(dialect), Some(header)) = (batch.format, &batch.csv_header) {
             let places: Vec<_> = header.iter().map(|name| self.place(name)).collect();
@@ -92,30 +92,30 @@ impl Columns {
             for at in places.iter().flatten().filter(|_| dialect.delimiter == b';') {
                 self.columns[*at].shows_comma = true;
             }
-            let mut found = Vec::with_capacity(places.len());
+            let mut cells = Vec::with_capacity(places.len());
             for line in batch.payload.iter().flatten() {
                 let Ok(line) = simdutf8::basic::from_utf8(line) else { continue };
-                if split_line(line, dialect, places.len(), &mut found).is_err() {
+                if split_line(line, dialect, places.len(), &mut cells).is_err() {
                     continue;
                 }
                 // The pipeline rejects such a line, so its shifted cells must not affect the types.
-                let is_malformed = found.iter().skip(places.len()).any(|cell| !cell.is_empty())
-                    || found.len() == 1 && places.len() > 1;
-                for (place, cell) in places.iter().zip(&found) {
+                let is_malformed = cells.iter().skip(places.len()).any(|cell| !cell.is_empty())
+                    || cells.len() == 1 && places.len() > 1;
+                for (place, cell) in places.iter().zip(&cells) {
                     let Some(at) = *place else { continue };
                     // A null word says nothing about the type, and a text column keeps it.
                     let Some(text) = csv_value(cell, false) else { continue };
                     if !is_malformed {
                         self.columns[at].take(Origin::Untyped, text);
                     }
-                    each(self.records, at, text);
+                    visit(self.records, at, text);
                 }
                 self.records += 1;
             }
         } else {
             let is_sheet = batch.format == PayloadFormat::SheetJson;
             for record in batch.payload.iter().flatten() {
-                Members::of(record, |members| self.take_members(&members, is_sheet, each));
+                Members::of(record, |members| self.take_members(&members, is_sheet, visit));
             }
         }
         self.end_batch(&before, &batch.columns);
@@ -140,12 +140,12 @@ impl Columns {
         }
     }
 
-    /// Examines Arrow rows, and passes the values of the `wanted` columns to `each`.
+    /// Examines Arrow rows, and passes the values of the `wanted` columns to `visit`.
     pub fn take_rows(
         &mut self,
         rows: &RecordBatch,
         wanted: &dyn Fn(usize) -> bool,
-        each: &mut dyn FnMut(u64, usize, &str),
+        visit: &mut dyn FnMut(u64, usize, &str),
     ) -> Result<(), ArrowError> {
         let options = AllValues::options();
         let columns: Vec<_> = rows.columns().iter().map(with_all_digits).collect();
@@ -161,7 +161,7 @@ impl Columns {
         for row in 0..rows.num_rows() {
             for (at, values) in &mut passed {
                 if let Some(text) = values.text(row)? {
-                    each(self.records, *at, text);
+                    visit(self.records, *at, text);
                 }
             }
             self.records += 1;
@@ -175,7 +175,7 @@ impl Columns {
         &mut self,
         members: &Members<'_>,
         is_sheet: bool,
-        each: &mut dyn FnMut(u64, usize, &str),
+        visit: &mut dyn FnMut(u64, usize, &str),
     ) {
         for (name, value) in members.0.iter().filter(|(name, _)| name != METADATA_MEMBER) {
             let Some(at) = self.place(name) else { continue };
@@ -196,7 +196,7 @@ impl Columns {
                 if is_sheet && origin == Origin::String { Origin::Untyped } else { origin };
             self.columns[at].is_from_sheet = is_sheet;
             self.columns[at].take(origin, text);
-            each(self.records, at, text);
+            visit(self.records, at, text);
         }
         self.records += 1;
     }

@@ -90,15 +90,15 @@ impl Table {
                 continue;
             }
             Arc::make_mut(&mut field.column).numbers.synonyms = None;
-            let own = def.and_then(|def| day_position(std::slice::from_ref(def), field));
-            let days = own.or_else(|| day_position(stored.fields(), field));
+            let field_position = def.and_then(|def| day_position(std::slice::from_ref(def), field));
+            let days = field_position.or_else(|| day_position(stored.fields(), field));
             let points = def.and_then(|def| separator(def, field));
             field.hints.days = field.hints.days.or(days);
             field.hints.points = field.hints.points.or(points);
-            let found = guess(&field.column, field.hints);
-            field.kind = found.kind;
-            field.format = found.format.map(str::to_owned);
-            if let Some(at) = open.filter(|_| found.ambiguity.is_none()) {
+            let guessed = guess(&field.column, field.hints);
+            field.kind = guessed.kind;
+            field.format = guessed.format.map(str::to_owned);
+            if let Some(at) = open.filter(|_| guessed.ambiguity.is_none()) {
                 self.ambiguities.remove(at);
             }
         }

@@ -27,8 +27,8 @@ pub fn field_of<'a>(def: &FieldDef, table: &'a Table, entity: &Entity) -> Option
         let folded = fold_name(name);
         let mut matches = table.fields.iter().filter(|field| fold_name(&field.from) == folded);
         let only = matches.next().filter(|field| field.kind != Kind::Json)?;
-        let mut known = entity.fields().iter().flat_map(sources);
-        let has_rival = known.any(|other| other != name && fold_name(other) == folded);
+        let mut source_names = entity.fields().iter().flat_map(sources);
+        let has_rival = source_names.any(|other| other != name && fold_name(other) == folded);
         (!has_rival && matches.next().is_none()).then_some(only)
     };
     sources(def).find_map(exact).or_else(|| sources(def).find_map(similar))

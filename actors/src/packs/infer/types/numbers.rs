@@ -69,8 +69,8 @@ impl From<Reading> for Measures {
 impl TryFrom<Measures> for Reading {
     type Error = &'static str;
 
-    fn try_from(own: Measures) -> Result<Self, Self::Error> {
-        let Measures { pattern, size, rounded, fits_int, fits_float } = own;
+    fn try_from(measures: Measures) -> Result<Self, Self::Error> {
+        let Measures { pattern, size, rounded, fits_int, fits_float } = measures;
         let format = FORMATS.into_iter().find(|format| format.0 == pattern.as_deref());
         Ok(Self {
             size,
@@ -136,7 +136,7 @@ impl Spellings {
     /// Returns whether the values that added `new` to `earlier` would add the same to these.
     pub fn accepts(&self, earlier: &Self, new: &Self) -> bool {
         let is_limit_alike = earlier.0.len() >= SPELLINGS || self.0.len() + new.0.len() < SPELLINGS;
-        is_limit_alike && new.0.iter().all(|(key, of)| self.0.get(key).is_none_or(|own| own == of))
+        is_limit_alike && new.0.iter().all(|(key, of)| self.0.get(key).is_none_or(|existing| existing == of))
     }
 
     pub fn add(&mut self, new: Self) {

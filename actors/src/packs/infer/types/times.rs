@@ -136,11 +136,11 @@ mod by_text {
     }
 
     pub fn deserialize<'a, D: Deserializer<'a>>(from: D) -> Result<Vec<Pattern>, D::Error> {
-        let known = |text: String| {
+        let parse_pattern = |text: String| {
             let pattern = PATTERNS.into_iter().find(|pattern| pattern.0 == text);
             pattern.ok_or_else(|| D::Error::custom(format!("unknown pattern {text}")))
         };
-        Vec::deserialize(from)?.into_iter().map(known).collect()
+        Vec::deserialize(from)?.into_iter().map(parse_pattern).collect()
     }
 }
 

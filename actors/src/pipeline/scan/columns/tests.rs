@@ -67,11 +67,11 @@ fn shown(array: &dyn Array, out: &mut Vec<String>, at: usize) {
 
 fn same(records: &[String]) -> Result<(), TestCaseError> {
     let schema = schema();
-    let ours = gathered(&schema, records);
-    let theirs = expected(&schema, records);
-    prop_assert_eq!(ours.num_rows(), records.len());
+    let actual = gathered(&schema, records);
+    let reference = expected(&schema, records);
+    prop_assert_eq!(actual.num_rows(), records.len());
     for (row, record) in records.iter().enumerate() {
-        let [a, b] = [&ours, &theirs].map(|batch| {
+        let [a, b] = [&actual, &reference].map(|batch| {
             let mut out = Vec::new();
             batch.columns().iter().for_each(|c| shown(c, &mut out, row));
             out
@@ -130,10 +130,10 @@ proptest! {
             let text = if row == bad { &record[..cut] } else { record };
             prop_assert_eq!(scanner.scan(row, text.as_bytes()).is_err(), row == bad);
         }
-        let ours = scanner.gather.finish(&schema, records.len()).unwrap();
+        let actual = scanner.gather.finish(&schema, records.len()).unwrap();
         let mut records = records;
         records[bad] = "{}".to_owned();
-        prop_assert_eq!(ours, gathered(&schema, &records));
+        prop_assert_eq!(actual, gathered(&schema, &records));
     }
 }
 
@@ -143,9 +143,9 @@ fn last_duplicate_key_wins_at_every_depth() {
     let once = r#"{"a":2,"o":{"b":2},"l":["y","z"],"m":[{"w":"A"}]}"#;
     let schema = schema();
     let around = r#"{"a":"before","l":["q"]}"#;
-    let [ours, wanted] = [twice, once]
+    let [actual, wanted] = [twice, once]
         .map(|r| gathered(&schema, &[around.to_owned(), r.to_owned(), around.to_owned()]));
-    assert_eq!(ours, wanted);
+    assert_eq!(actual, wanted);
 }
 
 #[test]

@@ -65,8 +65,8 @@ impl Children {
         for child in all {
             // This fails until the leader has assigned the child to its parent's node.
             let (child, state) = read_unchanged(services, &child)?;
-            let own = child.pack.clone().filter(|_| revision.tables.is_empty());
-            let pack = own.as_ref().unwrap_or(&revision.pack);
+            let child_pack = child.pack.clone().filter(|_| revision.tables.is_empty());
+            let pack = child_pack.as_ref().unwrap_or(&revision.pack);
             children.tables.push(child.id);
             if is_slice {
                 children.jobs.push(Planned::Slice(Box::new((child, revision.clone()))));
@@ -100,11 +100,11 @@ impl Children {
         let mut locks = Vec::new();
         let mut staged = Vec::new();
         for job in std::mem::take(&mut self.jobs) {
-            let (held, built) = match job {
+            let (rebuild_lock, built) = match job {
                 Planned::Whole(job) => job.finish().await?,
                 Planned::Slice(of) => rebuild_slice(&self.services, &of.0, &of.1).await?,
             };
-            locks.push(held);
+            locks.push(rebuild_lock);
             staged.push(built.stage(&self.services).await?);
         }
         Ok((locks, staged))

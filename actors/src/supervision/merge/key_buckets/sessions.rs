@@ -102,10 +102,10 @@ impl Sessions {
     /// the rows on this node.
     pub fn prepare(&mut self, seq: CommitSeq, rows: &CommittedBatch) -> Result<bool, WorkError> {
         Ok(match self {
-            Self::One(own) => !own.must_finish_before(seq) && own.prepare(&rows.batches)?,
+            Self::One(session) => !session.must_finish_before(seq) && session.prepare(&rows.batches)?,
             Self::Divided(divided) => {
                 let shape = *divided.prepared.insert(rows.shape()?);
-                shape.is_complete && divided.by_commit.as_ref().is_none_or(|own| own.accepts(shape))
+                shape.is_complete && divided.by_commit.as_ref().is_none_or(|by_commit| by_commit.accepts(shape))
             }
         })
     }
@@ -150,10 +150,10 @@ impl Divided {
     async fn apply(&mut self, seq: CommitSeq, rows: CommittedBatch) -> Result<(), WorkError> {
         self.commits.push(seq);
         let shape = self.prepared.take().map_or_else(|| rows.shape(), Ok)?;
-        let commit = if let Some(held) = rows.held {
-            let commit = Commit { seq, rows: held.address, is_split: true };
-            held.keep_until_taken(rows.permits);
-            self.other_rows.push(held);
+        let commit = if let Some(held_rows) = rows.held {
+            let commit = Commit { seq, rows: held_rows.address, is_split: true };
+            held_rows.keep_until_taken(rows.permits);
+            self.other_rows.push(held_rows);
             commit
         } else {
             let Shared { services, table, .. } = &self.shared;

@@ -147,19 +147,19 @@ impl Absent {
             self.numbers = numbers;
             self.upcoming.extend(more.into_iter().map(|number| number as u64));
         }
-        let mut found = Vec::new();
+        let mut absent_keys = Vec::new();
         let mut visit = |key: &str, _: i64| {
             self.scanned += 1;
             if self.upcoming.front() == Some(&self.scanned) {
                 self.upcoming.pop_front();
-                found.push(key.to_owned());
+                absent_keys.push(key.to_owned());
             }
         };
         if !self.keys.read(&mut visit).await? {
             return Err(WorkError::restart("a table's keys changed between two scans"));
         }
-        self.missing -= found.len();
-        Ok(found)
+        self.missing -= absent_keys.len();
+        Ok(absent_keys)
     }
 }
 

@@ -63,8 +63,8 @@ impl Fields {
             return started.filter(|_| self.exclude(header)).collect();
         }
         if let Some(records) = batch.payload.columns() {
-            let own = Vec::from_iter(records.names().cloned());
-            return started.filter(|_| self.exclude(&own)).collect();
+            let column_names = Vec::from_iter(records.names().cloned());
+            return started.filter(|_| self.exclude(&column_names)).collect();
         }
         let mut verdicts: HashMap<&str, Option<bool>> = started.map(|file| (file, None)).collect();
         // Typed rows have every declared column, so they need not be rendered.
@@ -75,12 +75,12 @@ impl Fields {
         }
         let locations = batch.location.iter().flatten();
         for (location, record) in locations.zip(batch.payload.iter()) {
-            let file = location.and_then(|own| own.rsplit_once('@')).map_or("", |(file, _)| file);
-            if let Some(verdict) = verdicts.get_mut(file).filter(|own| **own != Some(false)) {
-                let own = names("json", &String::from_utf8_lossy(record.unwrap_or_default()));
-                *verdict = self.judge(own.iter()).or(*verdict);
+            let file = location.and_then(|location| location.rsplit_once('@')).map_or("", |(file, _)| file);
+            if let Some(verdict) = verdicts.get_mut(file).filter(|verdict| **verdict != Some(false)) {
+                let field_names = names("json", &String::from_utf8_lossy(record.unwrap_or_default()));
+                *verdict = self.judge(field_names.iter()).or(*verdict);
             }
         }
-        verdicts.into_iter().filter(|own| own.1 == Some(true)).map(|(file, _)| file).collect()
+        verdicts.into_iter().filter(|verdict| verdict.1 == Some(true)).map(|(file, _)| file).collect()
     }
 }

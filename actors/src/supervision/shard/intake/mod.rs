@@ -36,7 +36,7 @@ pub fn policy_of(services: &Services, table: &Table) -> Result<Option<Policy>, E
         return Ok(None);
     }
     let pack = services.packs.pack(&services.catalog, hash)?;
-    let Some(entity) = pack.entities().iter().find(|own| own.name() == table.subject) else {
+    let Some(entity) = pack.entities().iter().find(|entity| entity.name() == table.subject) else {
         return Ok(None);
     };
     let view = services.catalog.view();

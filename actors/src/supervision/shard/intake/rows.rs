@@ -54,8 +54,8 @@ pub async fn keep_places(
     if !lowered.is_empty() {
         let version = |row: usize| {
             let offset = row + batch.oversize.partition_point(|large| large.before_row <= row);
-            let given = batch.version.as_ref().filter(|all| all.is_valid(row));
-            lowered.get(&offset).copied().or(given.map(|all| all.value(row)))
+            let source_version = batch.version.as_ref().filter(|all| all.is_valid(row));
+            lowered.get(&offset).copied().or(source_version.map(|all| all.value(row)))
         };
         batch.version = Some((0..batch.payload.len()).map(version).collect());
     }

@@ -170,9 +170,9 @@ impl ReadLoop {
         batch: &RawBatch,
     ) -> Result<PipelineOutput, WorkError> {
         let by = Arc::clone(&self.validator);
-        let own = batch.clone();
+        let batch_copy = batch.clone();
         let output = tokio::task::spawn_blocking(move || {
-            by.pipeline.normalise(&own, by.shard.id, 0, now_us())
+            by.pipeline.normalise(&batch_copy, by.shard.id, 0, now_us())
         });
         let output = output
             .await

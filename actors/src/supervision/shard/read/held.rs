@@ -71,15 +71,15 @@ impl ReadLoop {
         if !self.await_commit(offset).await? || !Box::pin(self.settle_held()).await? {
             return Ok(false);
         }
-        let held = self.held()?;
+        let held_files = self.held()?;
         // The question states the table's rows.
-        if !held.is_empty() && !self.await_merge(offset).await? {
+        if !held_files.is_empty() && !self.await_merge(offset).await? {
             return Ok(false);
         }
         let Some((table, policy)) = ruling_table(&self.validator)? else { return Ok(true) };
         let name = &table.name;
         let mut is_asked = false;
-        for (number, asked) in held {
+        for (number, asked) in held_files {
             let message = if !asked.is_about_rule() {
                 about_file(name, &asked)
             } else if std::mem::replace(&mut is_asked, true) {

@@ -34,15 +34,15 @@ fn mentions(format: &str, record: &str, path: &Path) -> bool {
         let (Value::Object(fields), [Segment::Field(name), rest @ ..]) = (value, way) else {
             return true;
         };
-        fields.iter().any(|(own, value)| fold_name(own) == fold_name(name) && follows(value, rest))
+        fields.iter().any(|(field_name, value)| fold_name(field_name) == fold_name(name) && follows(value, rest))
     }
     if format == "json" {
         let document = serde_json::from_str(record).unwrap_or_default();
         return path.alternatives().any(|way| follows(&document, &way.0));
     }
-    let own = names(format, record);
+    let field_names = names(format, record);
     path.alternatives()
-        .any(|way| way.field_names().next().is_none_or(|f| own.contains(&fold_name(f))))
+        .any(|way| way.field_names().next().is_none_or(|f| field_names.contains(&fold_name(f))))
 }
 
 /// What the accepted records of one file say about a column.
@@ -62,14 +62,14 @@ fn coverage(
     path: &Path,
 ) -> Result<BTreeMap<String, Coverage>, WorkError> {
     let mut files = BTreeMap::<String, Coverage>::new();
-    let Some(own) = output.entities.iter().find(|own| own.table == table) else { return Ok(files) };
+    let Some(table_batch) = output.entities.iter().find(|entity_batch| entity_batch.table == table) else { return Ok(files) };
     let records = from_rows(&output.bronze).map_err(|e| WorkError::restart(e.to_string()))?;
     let locations = output.bronze["_location"].as_string::<i32>();
-    let arrived: BTreeSet<&str> = batch.arrivals.iter().map(|own| own.file.name.as_str()).collect();
-    let offsets = own.rows["_address_offset"].as_primitive::<Int64Type>().values();
-    let columns = NameColumns::of(&own.rows);
+    let arrived: BTreeSet<&str> = batch.arrivals.iter().map(|arrival| arrival.file.name.as_str()).collect();
+    let offsets = table_batch.rows["_address_offset"].as_primitive::<Int64Type>().values();
+    let columns = NameColumns::of(&table_batch.rows);
     for (row, at) in offsets.iter().map(|offset| *offset as usize).enumerate() {
-        if own.operations[row] != RecordOperation::Upsert || locations.is_null(at) {
+        if table_batch.operations[row] != RecordOperation::Upsert || locations.is_null(at) {
             continue;
         }
         let location = locations.value(at);
@@ -83,8 +83,8 @@ fn coverage(
             || mentions(format, &String::from_utf8_lossy(&records.payload.record(at)), path)
         {
             file.is_mentioned = true;
-        } else if let Ok(key) = own.keys.value(row).try_into() {
-            file.omitted.insert(key, (own.versions.value(row), columns.name(row)));
+        } else if let Ok(key) = table_batch.keys.value(row).try_into() {
+            file.omitted.insert(key, (table_batch.versions.value(row), columns.name(row)));
         }
     }
     Ok(files)
@@ -105,13 +105,13 @@ async fn clears(
     let names = Names::from_iter(records.iter().map(|(key, (_, name))| (*key, *name)));
     let version = |key: &Key| records.get(key).map(|(version, _)| *version);
     let mut rows = BTreeMap::<FileId, BTreeSet<usize>>::new();
-    let found = |old: Entry| match old.state {
+    let visit = |old: Entry| match old.state {
         State::Live { file, row } if version(&old.key) >= Some(old.version) => {
             rows.entry(file).or_default().insert(row as usize);
         }
         _ => {}
     };
-    index.lookup_named(&keys, &names, found).await?;
+    index.lookup_named(&keys, &names, visit).await?;
     for file in &state.files {
         let Some(wanted) = rows.get(&file.id) else { continue };
         let reader = FileReader::open(&services.store, &file.path, file.size).await?;
@@ -133,7 +133,7 @@ async fn clears(
 fn is_held(services: &Services, shard: ShardId, file: &str) -> Result<bool, WorkError> {
     let shard = shard_record(services, shard)?;
     let all = services.catalog.view().deliveries(&shard, usize::MAX)?;
-    Ok(all.iter().find(|own| own.file.name == file).is_some_and(|own| own.question.is_some()))
+    Ok(all.iter().find(|delivery| delivery.file.name == file).is_some_and(|delivery| delivery.question.is_some()))
 }
 
 impl ReadLoop {
@@ -149,7 +149,7 @@ impl ReadLoop {
         let tenant = self.shard.tenant_id;
         let catalog = &by.services.catalog;
         let connector = catalog.view().get::<Connectors>(&(tenant, self.shard.connector_id))?;
-        if connector.is_none_or(|own| own.kind != "files") {
+        if connector.is_none_or(|record| record.kind != "files") {
             return Ok(true);
         }
         let entities: Vec<&Entity> = by.pipeline.entities().collect();
@@ -159,7 +159,7 @@ impl ReadLoop {
             let table = catalog.view().table_by_name(tenant, Layer::Silver, entity.table())?;
             let Some(table) = table.filter(|_| !needed.is_empty()) else { continue };
             let is_keyed = !entity.is_per_record() && !by.pipeline.has_positional_keys;
-            let replaces = batch.arrivals.iter().any(|own| own.file.export.is_some())
+            let replaces = batch.arrivals.iter().any(|arrival| arrival.file.export.is_some())
                 || is_keyed && self.reader.follows_exports();
             let choice = match (replaces, is_keyed) {
                 (true, _) => Disposition::Replace,
@@ -172,27 +172,27 @@ impl ReadLoop {
                 let Some((policy, path)) = needed.get(column).zip(source_path(field)) else {
                     continue;
                 };
-                for (file, found) in coverage(&output, batch, &table.name, path)? {
+                for (file, covered) in coverage(&output, batch, &table.name, path)? {
                     let begins =
-                        batch.arrivals.iter().any(|own| own.file.name == file && own.file.size > 0);
-                    if found.omitted.is_empty() {
+                        batch.arrivals.iter().any(|arrival| arrival.file.name == file && arrival.file.size > 0);
+                    if covered.omitted.is_empty() {
                         continue;
                     }
                     // JSON may omit a null, and the other formats keep the stored value by default.
-                    let writes_null = found.is_json || entity.missing_is_null();
-                    let lacks = !found.is_mentioned
-                        && (replaces || !found.is_json && (writes_null || !is_keyed));
+                    let writes_null = covered.is_json || entity.missing_is_null();
+                    let lacks = !covered.is_mentioned
+                        && (replaces || !covered.is_json && (writes_null || !is_keyed));
                     // A load checks whole files before it starts.
-                    if !lacks || self.shard.is_loaded || !begins && found.is_json {
+                    if !lacks || self.shard.is_loaded || !begins && covered.is_json {
                         if !writes_null {
                             continue;
                         } else if !self.await_merge(offset).await? {
                             return Ok(false);
-                        } else if !clears(&by.services, &table, column, &found.omitted).await? {
+                        } else if !clears(&by.services, &table, column, &covered.omitted).await? {
                             continue;
                         }
                     }
-                    let part = if found.is_mentioned { " in some records" } else { "" };
+                    let part = if covered.is_mentioned { " in some records" } else { "" };
                     let reason = format!(
                         "has no column {column}{part}, without which {policy} may admit more rows"
                     );

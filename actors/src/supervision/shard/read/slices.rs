@@ -43,10 +43,10 @@ impl ReadLoop {
         offset: u64,
         questions: &mut Vec<Question>,
     ) -> Result<(), WorkError> {
-        let Some(own) = batch.arrivals.iter().find(|own| own.file.export.is_some()) else {
+        let Some(export_arrival) = batch.arrivals.iter().find(|arrival| arrival.file.export.is_some()) else {
             return Ok(());
         };
-        if own.is_new {
+        if export_arrival.is_new {
             self.staged =
                 Some(Staged { first_offset: offset, rejected: self.rejected()?, fault: None });
         }
@@ -121,9 +121,9 @@ impl ReadLoop {
         let table = self.sliced_table()?;
         let shard = shard_record(&by.services, self.shard.id)?;
         let last = by.services.catalog.view().deliveries(&shard, 1)?.pop();
-        let own = last.filter(|own| own.is_staged && own.offsets.contains(staged.first_offset));
+        let staged_delivery = last.filter(|delivery| delivery.is_staged && delivery.offsets.contains(staged.first_offset));
         let id =
-            own.ok_or_else(|| WorkError::restart(format!("the file history lacks {name}")))?.id();
+            staged_delivery.ok_or_else(|| WorkError::restart(format!("the file history lacks {name}")))?.id();
         // A manifest or the connector's mode implies the rule.
         if table.rule() != Some(Rule::Replace(slice)) {
             record_rule(&by.services, "node", &table, Some(Rule::Replace(slice))).await?;

@@ -20,7 +20,7 @@ impl ReadLoop {
             "a pack that maps it"
         } else if pipeline.has_scopes() {
             "a pack without `key.scope`"
-        } else if pipeline.entities().any(|own| own.is_rekeyed() && own.is_per_record()) {
+        } else if pipeline.entities().any(|entity| entity.is_rekeyed() && entity.is_per_record()) {
             "a pack that does not combine `per_record` with `rekey`"
         } else {
             return Ok(());
@@ -54,21 +54,21 @@ impl ReadLoop {
         let rows = Rows { stream: &shard.stream, scope: &scope, alike, only, max_keys: usize::MAX };
         let connector = (shard.tenant_id, shard.connector_id);
         let mut live = LiveKeys::open(catalog, &self.services.store, connector, rows)?;
-        let mut found: HashMap<String, Vec<String>> =
+        let mut keys_by_digest: HashMap<String, Vec<String>> =
             wanted.keys().map(|digest| (digest.clone(), Vec::new())).collect();
         let mut visit = |key: &str, _: i64| {
             let digest = key.split_once(DIGEST_END).map_or(key, |(digest, _)| digest);
-            if let Some(keys) = found.get_mut(digest).filter(|keys| keys.len() < wanted[digest]) {
+            if let Some(keys) = keys_by_digest.get_mut(digest).filter(|keys| keys.len() < wanted[digest]) {
                 keys.push(key.to_owned());
             }
         };
         while live.read(&mut visit).await? {}
         // Each table of the stream lists the row.
-        for keys in found.values_mut() {
+        for keys in keys_by_digest.values_mut() {
             keys.sort_unstable();
             keys.dedup();
         }
-        self.reader.use_keys(found);
+        self.reader.use_keys(keys_by_digest);
         Ok(())
     }
 }

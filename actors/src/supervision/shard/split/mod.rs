@@ -182,11 +182,11 @@ async fn prepare(
     let mut outlines = Vec::new();
     let mut draft = Draft::default();
     for fetched in batches {
-        let own = Arc::clone(by);
+        let validator = Arc::clone(by);
         let is_listed = fetched.is_listed;
         let ingested_at = fetched.ingested_at;
         let checked = blocking(move || {
-            let mut checked = own.check_watched(fetched)?;
+            let mut checked = validator.check_watched(fetched)?;
             let Some(fit) = checked.fit()? else { return Ok(None) };
             let output = &checked.output;
             let bytes = checked.output.counts.bytes;

@@ -91,7 +91,7 @@ pub(super) async fn prepare(
         shard: by.shard.id,
         run: by.run.id,
         pack: by.pipeline.pack_hash().to_owned(),
-        bytes: batches.iter().map(|own| weight(&own.batch)).sum(),
+        bytes: batches.iter().map(|fetched| weight(&fetched.batch)).sum(),
         batches: batches.iter().map(header).collect(),
     };
     let Some(mut call) =
@@ -146,11 +146,11 @@ impl RemoteDraft {
         call.send(label).await?;
         let Finished { written, rows } = call.receive().await?;
         let lease = Lease::new(call);
-        let held = |(address, shape)| CommittedBatch {
+        let committed_batch = |(address, shape)| CommittedBatch {
             held: Some(HeldRows { address, shape, lease: Arc::clone(&lease) }),
             ..CommittedBatch::default()
         };
-        Ok((written, rows.into_iter().map(held).collect()))
+        Ok((written, rows.into_iter().map(committed_batch).collect()))
     }
 
     /// Writes the same records on this node. A file that the other one may have finished covers
@@ -170,7 +170,7 @@ fn read_shard(
     epoch: Option<ShardEpoch>,
 ) -> Result<Shard, WorkError> {
     let shard = services.catalog.view().get::<Shards>(&id)?;
-    let shard = shard.filter(|own| epoch.is_none_or(|epoch| own.epoch == epoch));
+    let shard = shard.filter(|record| epoch.is_none_or(|epoch| record.epoch == epoch));
     shard.ok_or_else(|| failed("the shard has another owner"))
 }
 
@@ -233,7 +233,7 @@ pub(crate) async fn serve(
     tokio::select! {
         () = call.ended() => {}
         () = tokio::time::sleep(MAX_HOLD) => {}
-        _ = join_all(holdings.iter().map(|own| own.emptied.cancelled())) => {}
+        _ = join_all(holdings.iter().map(|holding| holding.emptied.cancelled())) => {}
     }
     Ok(())
 }

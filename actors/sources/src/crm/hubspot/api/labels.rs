@@ -165,16 +165,16 @@ impl HubSpot {
 
     async fn fetch_labels(&self, object: &str) -> Result<Labels, RequestError> {
         let properties = self.properties(object).await?;
-        let has = |name: &str| properties.iter().any(|own| own == name);
+        let has = |name: &str| properties.iter().any(|property| property == name);
         let mut labels = Labels::default();
         if STAGE.into_iter().any(has) {
             let path = format!("{}/{object}", self.config.crm("pipelines"));
             match self.optional::<Results<Pipeline>>(&path).await? {
-                Ok(found) => {
+                Ok(response) => {
                     let mut pipelines = NamesById::new();
                     let mut stages = NamesById::new();
-                    for pipeline in found.results {
-                        stages.extend(pipeline.stages.into_iter().map(|own| (own.id, own.label)));
+                    for pipeline in response.results {
+                        stages.extend(pipeline.stages.into_iter().map(|stage| (stage.id, stage.label)));
                         pipelines.insert(pipeline.id, pipeline.label);
                     }
                     labels.pipelines = Some(pipelines);
@@ -220,7 +220,7 @@ impl HubSpot {
                     Ok(page) => page,
                     Err(why) => return Ok(Err(why)),
                 };
-                names.extend(page.results.iter().map(|own| (own.id.clone(), own.name())));
+                names.extend(page.results.iter().map(|owner| (owner.id.clone(), owner.name())));
                 let Some(next) = page.next() else { break };
                 if number == MAX_OWNER_PAGES {
                     return Ok(Err(format!("the list has more than {MAX_OWNER_PAGES} pages")));

@@ -101,9 +101,9 @@ pub async fn query(
     let mut records = Vec::new();
     while let Some(page) = next {
         match results(salesforce, object, &page).await {
-            Ok(found) => {
-                records.extend(found.records);
-                next = found.next;
+            Ok(fetched) => {
+                records.extend(fetched.records);
+                next = fetched.next;
             }
             Err(RequestError::Wait(wait, _)) if wait == POLL_INTERVAL => {
                 tokio::time::sleep(wait).await;

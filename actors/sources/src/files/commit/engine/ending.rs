@@ -164,14 +164,14 @@ impl Engine {
             }
             FileError::Bad(kind, why) => {
                 let denied = kind == FILE_UNREADABLE;
-                let known =
+                let recorded =
                     entry.or_else(|| self.state.entries.get(name).cloned()).unwrap_or_default();
                 let text = match kind {
                     FILE_SKIPPED => format!("skipped {name}: {why}"),
                     _ => format!("{name}: {why}"),
                 };
                 // With bookmarks, every run tries the file again and fails with its notice.
-                if !(denied && known.denied) || self.bookmarks.is_some() {
+                if !(denied && recorded.denied) || self.bookmarks.is_some() {
                     self.note(kind, with_remedy(kind, text));
                 }
                 let seen = entry_of(now);
@@ -180,7 +180,7 @@ impl Engine {
                     time: seen.time,
                     modified: seen.modified,
                     id: seen.id,
-                    ..known
+                    ..recorded
                 };
                 self.remember(name, Entry { finished: true, failed: true, denied, ..e });
             }

@@ -29,7 +29,7 @@ impl Engine {
     /// Finds objects that appeared with a timestamp older than the position.
     fn find_late(
         &mut self,
-        mut found: Vec<FileInfo>,
+        mut wanted_files: Vec<FileInfo>,
         mut done: LateDetector,
         extent: &Extent,
         cut: Option<&str>,
@@ -42,21 +42,21 @@ impl Engine {
                     && done.is_unread(&unread, &self.state, &f)
                     && cut.is_none_or(|cut| self.state.is_up_to(&f.name, cut))
                 {
-                    found.push(f);
+                    wanted_files.push(f);
                 }
             })?;
         }
         self.state.remember(done.next());
         self.gone = self.gone.saturating_add(unread.gone);
-        if unread.in_doubt && !found.is_empty() {
+        if unread.in_doubt && !wanted_files.is_empty() {
             let text = format!(
                 "reading {} multipart objects again; too many objects from the last day were \
                  deleted to determine whether these were already read",
-                found.len()
+                wanted_files.len()
             );
             self.note("files_read_again", text);
         }
-        Ok(found)
+        Ok(wanted_files)
     }
 
     /// Returns whether a file belongs to this stream and shard.
@@ -210,29 +210,29 @@ impl Engine {
             self.before_export = Some(self.state.encode()?);
         }
         self.state.begin_pass(if is_fresh { settled } else { listed.newest });
-        let mut found = listed.files;
-        found.retain(|f| self.state.wants(f, now));
+        let mut wanted_files = listed.files;
+        wanted_files.retain(|f| self.state.wants(f, now));
         if let Some(done) = listed.done {
-            found.extend(self.find_late(listed.late, done, &extent, listed.cut.as_deref())?);
+            wanted_files.extend(self.find_late(listed.late, done, &extent, listed.cut.as_deref())?);
         }
-        self.consult_bookmarks(differences, &mut found, listed.cut.as_deref())
+        self.consult_bookmarks(differences, &mut wanted_files, listed.cut.as_deref())
             .map_err(|fault| retry_error(&self.config.url, fault))?;
         self.save_bookmarks()?;
         // A resumed pass does not see newer files, so leave the decision to the next one.
-        let is_over = resumed && found.is_empty();
-        if mirrors(&self.config) && !is_over && self.plan_listing(inventory, &found) {
+        let is_over = resumed && wanted_files.is_empty();
+        if mirrors(&self.config) && !is_over && self.plan_listing(inventory, &wanted_files) {
             return self.refill();
         }
-        found.sort_by_cached_key(|f| self.state.sort_key(&f.name));
-        if found.is_empty() {
+        wanted_files.sort_by_cached_key(|f| self.state.sort_key(&f.name));
+        if wanted_files.is_empty() {
             self.dirty |= self.state.end_pass();
             if self.bookmarks.is_some() {
                 self.state.shrink();
             }
         }
-        let skip = old_names.filter(|_| listed.cut.is_none()).and_then(|names| names.end(&found));
+        let skip = old_names.filter(|_| listed.cut.is_none()).and_then(|names| names.end(&wanted_files));
         self.dirty |= skip.is_some_and(|skip| self.state.skip(skip));
-        if found.is_empty() {
+        if wanted_files.is_empty() {
             if resumed {
                 // The resumed pass is complete. Newer files belong to the next pass.
                 return self.refill();
@@ -251,7 +251,7 @@ impl Engine {
         }
         // If the listing was truncated, the remaining files are listed again.
         self.in_pass = listed.cut.is_none();
-        self.queue = found.into();
+        self.queue = wanted_files.into();
         self.intake.begin_pass();
         Ok(None)
     }
@@ -260,26 +260,26 @@ impl Engine {
     fn consult_bookmarks(
         &mut self,
         mut differences: Differences,
-        found: &mut Vec<FileInfo>,
+        wanted_files: &mut Vec<FileInfo>,
         cut: Option<&str>,
     ) -> Result<(), FileError> {
         let Some(bookmarks) = &mut self.bookmarks else { return Ok(()) };
         let state = &self.state;
         if cut.is_none() {
-            bookmarks.adopt(&mut differences, found)?;
+            bookmarks.adopt(&mut differences, wanted_files)?;
         }
-        let names: HashSet<String> = found.iter().map(|f| f.name.clone()).collect();
+        let names: HashSet<String> = wanted_files.iter().map(|f| f.name.clone()).collect();
         let is_missed = |f: &FileInfo| {
             !names.contains(&f.name) && cut.is_none_or(|cut| state.is_up_to(&f.name, cut))
         };
-        found.extend(std::mem::take(&mut differences.changed).into_iter().filter(is_missed));
+        wanted_files.extend(std::mem::take(&mut differences.changed).into_iter().filter(is_missed));
         if state.is_in_pass() {
             // Later changes wait for the next pass, which orders them with the new files.
             let is_begun = |f: &FileInfo| state.entries.get(&f.name).is_some_and(|e| !e.finished);
-            found.retain(|f| f.time <= state.bound(i64::MIN) || is_begun(f));
+            wanted_files.retain(|f| f.time <= state.bound(i64::MIN) || is_begun(f));
         }
-        bookmarks.omit_resting(found);
-        bookmarks.end_listing(differences, found.is_empty() && !state.is_in_pass());
+        bookmarks.omit_resting(wanted_files);
+        bookmarks.end_listing(differences, wanted_files.is_empty() && !state.is_in_pass());
         Ok(())
     }
 }

@@ -67,7 +67,7 @@ pub struct Slices {
     manifests: Manifests,
     /// The claimed files of the listing that has just ended.
     pub(super) listed: Option<Vec<FileInfo>>,
-    found: Vec<Found>,
+    groups: Vec<Found>,
     due: VecDeque<Due>,
     /// The states of exports that need no second look.
     seen: HashSet<u64>,
@@ -94,7 +94,7 @@ impl Slices {
     }
 
     pub(super) fn has_found(&self) -> bool {
-        !self.found.is_empty()
+        !self.groups.is_empty()
     }
 
     pub(super) fn is_in_use(&self) -> bool {
@@ -141,9 +141,9 @@ fn is_overdue(candidate: &Candidate) -> bool {
 }
 
 /// Identifies all that the decision about some files depends on, apart from the ledger.
-fn state_of(found: &Found) -> u64 {
-    let listed = found.manifest.as_ref().map(|of| (&of.export, &of.awaits, is_overdue(of)));
-    xxh3_64(format!("{:?} {listed:?}", found.files).as_bytes())
+fn state_of(group: &Found) -> u64 {
+    let listed = group.manifest.as_ref().map(|of| (&of.export, &of.awaits, is_overdue(of)));
+    xxh3_64(format!("{:?} {listed:?}", group.files).as_bytes())
 }
 
 impl Engine {
@@ -161,9 +161,9 @@ impl Engine {
         if self.slices.slice() == Slice::Manifest {
             let mut files = std::mem::take(&mut *self.listing.manifests.lock());
             files.retain(|file| self.config.feeds(&file.name, &self.stream));
-            let found = read_all(&self.listing.root, &files)
+            let manifests = read_all(&self.listing.root, &files)
                 .map_err(|fault| retry_error(&self.config.url, fault))?;
-            let before = std::mem::replace(&mut self.slices.manifests, found);
+            let before = std::mem::replace(&mut self.slices.manifests, manifests);
             if !before.govern_as(&self.slices.manifests) {
                 return Ok(false);
             }
@@ -179,30 +179,30 @@ impl Engine {
         files.retain(|file| !self.slices.expects(&file.name));
         files.sort_by_cached_key(|file| natural_order(&file.name));
         let now = now_micros();
-        let mut found = self.group(files, now);
+        let mut groups = self.group(files, now);
         let rest = match self.listing.is_bucket() {
             true => self.listing.margin(),
             false => self.listing.margin().max(self.config.settle_ms as i64 * 1_000),
         };
         let slices = &mut self.slices;
-        let states: HashSet<u64> = found.iter().map(state_of).collect();
+        let states: HashSet<u64> = groups.iter().map(state_of).collect();
         slices.seen.retain(|state| states.contains(state));
-        found.retain(|group| !slices.seen.contains(&state_of(group)));
+        groups.retain(|group| !slices.seen.contains(&state_of(group)));
         let is_fresh =
             |group: &Found| group.files.iter().any(|file| (0..rest).contains(&(now - file.time)));
-        if found.iter().any(is_fresh) && !std::mem::replace(&mut slices.has_waited, true) {
+        if groups.iter().any(is_fresh) && !std::mem::replace(&mut slices.has_waited, true) {
             return Some(Step::Wait(Duration::from_micros(rest.unsigned_abs())));
         }
-        found.retain(|group| !is_fresh(group));
+        groups.retain(|group| !is_fresh(group));
         slices.has_waited = false;
-        slices.seen.extend(found.iter().map(state_of));
-        for listed in found.iter().filter_map(|group| group.manifest.as_ref()) {
+        slices.seen.extend(groups.iter().map(state_of));
+        for listed in groups.iter().filter_map(|group| group.manifest.as_ref()) {
             if let Some(why) = &listed.awaits {
                 self.report_incomplete(listed, why);
             }
         }
-        found.retain(|group| !group.files.is_empty());
-        self.slices.found = found;
+        groups.retain(|group| !group.files.is_empty());
+        self.slices.groups = groups;
         self.intake.begin_pass();
         match (self.slices.is_busy(), self.notices.is_empty()) {
             (true, _) => None,
@@ -214,16 +214,16 @@ impl Engine {
     /// Returns the periods of the manifests, or else the series that have a changed file.
     fn group(&mut self, files: Vec<FileInfo>, now: i64) -> Vec<Found> {
         let slice = self.slices.slice();
-        let mut found: Vec<Found> = if slice == Slice::Manifest {
+        let mut groups: Vec<Found> = if slice == Slice::Manifest {
             let by_name: HashMap<&str, &FileInfo> =
                 files.iter().map(|file| (file.name.as_str(), file)).collect();
-            let found = |listed: Candidate| {
+            let group_of = |listed: Candidate| {
                 let parts = listed.parts.iter().filter_map(|part| by_name.get(part.name.as_str()));
                 let files = parts.map(|file| FileInfo::clone(file)).collect();
                 Found { files, manifest: Some(Arc::new(listed)) }
             };
             let parts = Vec::from_iter(files.iter().map(part));
-            self.listed_exports(&parts, now).into_iter().map(found).collect()
+            self.listed_exports(&parts, now).into_iter().map(group_of).collect()
         } else {
             let root = self.root_path();
             let mut series = HashMap::<String, Vec<FileInfo>>::new();
@@ -239,8 +239,8 @@ impl Engine {
             (group.manifest.is_none() || self.slices.rereads && !group.files.is_empty())
                 && group.files.iter().all(is_current)
         };
-        found.retain(|group| !is_read(group));
-        found
+        groups.retain(|group| !is_read(group));
+        groups
     }
 
     fn report_incomplete(&mut self, listed: &Candidate, why: &str) {
@@ -262,14 +262,14 @@ impl Engine {
                 self.note(FILE_SKIPPED, fault);
             }
         }
-        let mut found = self.slices.manifests.exports(parts);
-        found.retain(|own| self.listing.is_included(&own.name));
-        found
+        let mut exports = self.slices.manifests.exports(parts);
+        exports.retain(|export| self.listing.is_included(&export.name));
+        exports
     }
 
     /// Decides about the files that were found. Those of a manifest are not opened.
     fn judge_exports(&mut self) -> Result<(), SourceError> {
-        let mut found = std::mem::take(&mut self.slices.found);
+        let mut groups = std::mem::take(&mut self.slices.groups);
         let rule = Rule::Replace(self.slices.slice());
         // With these slices, an export that is read again would replace the rows of later ones.
         let has_later = matches!(rule, Rule::Replace(Slice::Column(_) | Slice::Table))
@@ -278,17 +278,17 @@ impl Engine {
         let policy = Policy { rule, is_confirmed: true, is_forced, ..self.intake.policy };
         // An earlier release has read these without leaving bookmarks.
         let exports = self.intake.ledger.all().iter().filter_map(|old| old.file.export.as_ref());
-        let known: HashSet<u64> = exports.map(|export| export.listing).collect();
+        let read_listings: HashSet<u64> = exports.map(|export| export.listing).collect();
         let is_known = |group: &mut Found| {
             let parts = Vec::from_iter(group.files.iter().map(part));
-            !is_forced && group.manifest.is_none() && known.contains(&listing(&parts))
+            !is_forced && group.manifest.is_none() && read_listings.contains(&listing(&parts))
         };
-        for group in Vec::from_iter(found.extract_if(.., is_known)) {
+        for group in Vec::from_iter(groups.extract_if(.., is_known)) {
             let listed = group.files.iter().map(|file| (file.clone(), Content::listed(file)));
             self.mark(listed.collect(), false);
         }
         let mut files = Vec::new();
-        for group in found {
+        for group in groups {
             match self.examine_parts(&group, &policy) {
                 Ok(examined) => files.extend(examined),
                 Err(FileError::Bad(kind, why)) => self.skip_export(&group.files[0], kind, &why),
@@ -344,8 +344,8 @@ impl Engine {
             let mut survey = Default::default();
             if group.manifest.is_none() {
                 let (file, _) = SourceFile::open_hashed(&self.listing.root, listed)?;
-                let known = self.bookmarks.as_ref().and_then(|all| all.digest(listed));
-                content = Content::hashed(&file, listed, known)?;
+                let stored_digest = self.bookmarks.as_ref().and_then(|all| all.digest(listed));
+                content = Content::hashed(&file, listed, stored_digest)?;
                 if policy.needs_survey(group.files.len()) {
                     survey = self.survey(&file, listed)?;
                 }

@@ -36,18 +36,18 @@ impl Content {
         Self { size: f.size, tag: tag(f), modified: f.modified, time: f.time, ..Self::default() }
     }
 
-    /// Describes an open file, whose digest may be `known`. A local file can change while it is
+    /// Describes an open file, whose digest may be known. A local file can change while it is
     /// read, so it is hashed first.
-    pub fn of(file: &SourceFile, now: &FileInfo, known: Option<u64>) -> io::Result<Self> {
+    pub fn of(file: &SourceFile, now: &FileInfo, known_digest: Option<u64>) -> io::Result<Self> {
         match file.is_remote() {
-            true => Ok(Self { digest: known, ..Self::listed(now) }),
-            false => Self::hashed(file, now, known),
+            true => Ok(Self { digest: known_digest, ..Self::listed(now) }),
+            false => Self::hashed(file, now, known_digest),
         }
     }
 
     /// Like [`Self::of`], but an object is hashed too.
-    pub fn hashed(file: &SourceFile, now: &FileInfo, known: Option<u64>) -> io::Result<Self> {
-        let digest = Some(known.map_or_else(|| digest(file, now.size), Ok)?);
+    pub fn hashed(file: &SourceFile, now: &FileInfo, known_digest: Option<u64>) -> io::Result<Self> {
+        let digest = Some(known_digest.map_or_else(|| digest(file, now.size), Ok)?);
         Ok(Self { digest, created: file.created(), ..Self::listed(now) })
     }
 
@@ -66,7 +66,7 @@ impl Bookmark {
         match old.digest {
             _ if now.size < old.size => Ok(false),
             _ if has_same_etag || is_untouched && old.time == now.time => Ok(true),
-            Some(known) => Ok(digest(file, old.size)? == known),
+            Some(stored_digest) => Ok(digest(file, old.size)? == stored_digest),
             // Only the fingerprints of an earlier release are available.
             None if self.is_adopted && now.size > old.size && self.entry.covered > 0 => {
                 is_same(file, &self.entry)

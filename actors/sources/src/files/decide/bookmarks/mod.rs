@@ -225,8 +225,8 @@ impl Bookmarks {
         let adopted = self.all().filter(|mark| mark.is_adopted).map(|mark| mark.arrived);
         self.adopted_until = adopted.max().unwrap_or(i64::MIN);
         let head = &self.marks.head;
-        let pattern = Some(&head.pattern).filter(|own| !own.is_empty() && self.is_recovering());
-        self.adopted_names = pattern.and_then(|own| glob::compile(own).ok());
+        let pattern = Some(&head.pattern).filter(|pattern| !pattern.is_empty() && self.is_recovering());
+        self.adopted_names = pattern.and_then(|pattern| glob::compile(pattern).ok());
         self.is_loaded = true;
         Ok(())
     }
@@ -460,9 +460,9 @@ impl Bookmarks {
     }
 
     /// Removes the large growing files that were verified a short while ago.
-    pub fn omit_resting(&mut self, found: &mut Vec<FileInfo>) {
+    pub fn omit_resting(&mut self, files: &mut Vec<FileInfo>) {
         self.resting.retain(|_, until| *until > Instant::now());
         let is_read = |f: &FileInfo| self.named(&f.name).is_some_and(|mark| mark.entry.finished);
-        found.retain(|f| !(self.resting.contains_key(&f.name) && is_read(f)));
+        files.retain(|f| !(self.resting.contains_key(&f.name) && is_read(f)));
     }
 }

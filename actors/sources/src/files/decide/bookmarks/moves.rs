@@ -23,7 +23,7 @@ pub struct Lost {
     by_inode: HashMap<String, u64>,
     by_size: HashMap<u64, Vec<u64>>,
     by_family: HashMap<String, Vec<u64>>,
-    found: HashSet<u64>,
+    matched: HashSet<u64>,
 }
 
 /// Returns the hash of the first bytes of a compressed file.
@@ -101,7 +101,7 @@ impl Bookmarks {
             let is_same_file =
                 old.size == now.size && old.modified == now.modified && !file.is_remote()
                     || mark.entry.id == now.id && old.created != 0 && old.created == file.created();
-            if lost.found.contains(&mark.id) || name == now.name {
+            if lost.matched.contains(&mark.id) || name == now.name {
                 continue;
             }
             let compression = extensions::compression(&now.name).1;
@@ -119,7 +119,7 @@ impl Bookmarks {
                 (may_be_moved && mark.is_start_of(file, now)?).then(|| mark.clone())
             };
             if moved.is_some() {
-                lost.found.insert(mark.id);
+                lost.matched.insert(mark.id);
                 return Ok(moved);
             }
         }

@@ -136,8 +136,8 @@ impl<'a> ListingFilter<'a> {
     pub fn end(mut self) -> Listed {
         self.cut();
         let Listed { files, late, new, cut, .. } = &mut self.listed;
-        for found in [&mut *files, late] {
-            found.retain(|f| cut.as_ref().is_none_or(|cut| self.position.is_up_to(&f.name, cut)));
+        for list in [&mut *files, late] {
+            list.retain(|f| cut.as_ref().is_none_or(|cut| self.position.is_up_to(&f.name, cut)));
         }
         files.append(new);
         self.listed

@@ -145,8 +145,8 @@ impl Recent {
         let mut recent = Self::new(e.time, e.modified);
         let mut rest = bytes.as_slice();
         for sketch in recent.ages.iter_mut().filter(|_| !bytes.is_empty()) {
-            let (own, others) = rest.split_at_checked(sketch.bytes().count())?;
-            *sketch = Sketch::from_bytes(own);
+            let (sketch_bytes, others) = rest.split_at_checked(sketch.bytes().count())?;
+            *sketch = Sketch::from_bytes(sketch_bytes);
             rest = others;
         }
         rest.is_empty().then_some(recent)

@@ -79,7 +79,7 @@ impl Sketch {
                 .map(|(a, b)| Cell { count: a.count.wrapping_sub(b.count), keys: a.keys ^ b.keys })
                 .collect(),
         );
-        let mut own = HashSet::new();
+        let mut added = HashSet::new();
         let mut others = 0;
         // Peel off cells that hold a single key. Each removal may expose more of them.
         for _ in 0..=left.0.len() {
@@ -91,12 +91,12 @@ impl Sketch {
             let Some(Cell { count, keys }) = single else { break };
             left.change(Key(keys), -count);
             if count > 0 {
-                own.insert(Key(keys));
+                added.insert(Key(keys));
             } else {
                 others += 1;
             }
         }
-        left.is_empty().then_some((own, others))
+        left.is_empty().then_some((added, others))
     }
 
     /// Returns whether all cells are zero.

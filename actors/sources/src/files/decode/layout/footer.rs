@@ -87,8 +87,8 @@ impl Sums {
 
     /// Returns whether one of the row's numbers is as large as its column's sum.
     fn is_reached_by(&self, row: &Row) -> bool {
-        amounts(row).any(|(column, own)| {
-            self.columns.get(column).is_some_and(|sums| own[0] >= sums.accepted[0])
+        amounts(row).any(|(column, amount)| {
+            self.columns.get(column).is_some_and(|sums| amount[0] >= sums.accepted[0])
         })
     }
 
@@ -97,11 +97,11 @@ impl Sums {
     fn matches(&self, row: &Row, error: f64, least: usize) -> bool {
         let mut all = 0;
         let mut equal = 0;
-        for (column, own) in amounts(row).filter(|(_, own)| own[0] != 0.0) {
+        for (column, amount) in amounts(row).filter(|(_, amount)| amount[0] != 0.0) {
             let sums = self.columns.get(column).copied().unwrap_or_default();
             all += 1;
             let is_equal =
-                |sum: [f64; 2]| (0..2).any(|i| (own[i] - sum[i]).abs() <= own[i].abs() * error);
+                |sum: [f64; 2]| (0..2).any(|i| (amount[i] - sum[i]).abs() <= amount[i].abs() * error);
             equal += usize::from(
                 [sums.from_left, sums.from_right, sums.accepted].into_iter().any(is_equal),
             );

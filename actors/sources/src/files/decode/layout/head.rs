@@ -38,8 +38,8 @@ impl Head {
             HeaderRows::First => 0..1,
             HeaderRows::Auto => detect(all),
             HeaderRows::Assumed | HeaderRows::Present => {
-                let found = detect(all);
-                if found.is_empty() { 0..1 } else { found }
+                let header_rows = detect(all);
+                if header_rows.is_empty() { 0..1 } else { header_rows }
             }
             HeaderRows::Lines(first, last) => {
                 let before = |line: u64| all.partition_point(|row| row.number < line);
@@ -207,11 +207,11 @@ fn is_axis(rows: &[Row]) -> bool {
         (n.len() > 2 || n.len() == 2 && (n[0] == 0 || are_years(n)))
             && n.windows(2).all(|pair| pair[0].checked_add(1) == Some(pair[1]))
     };
-    let own = integers(&rows[0]);
+    let first_row = integers(&rows[0]);
     let next = rows.get(1).map(integers).unwrap_or_default();
     let columns: Vec<usize> = rows[0].values().map(|(column, _)| column).collect();
     let are_adjacent = columns.windows(2).all(|pair| pair[0] + 1 == pair[1]);
-    are_years(&own) && !are_years(&next) || are_adjacent && counts(&own) && !counts(&next)
+    are_years(&first_row) && !are_years(&next) || are_adjacent && counts(&first_row) && !counts(&next)
 }
 
 /// Returns whether the first row groups columns that the second row names.

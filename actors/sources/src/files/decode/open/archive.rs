@@ -138,11 +138,11 @@ pub fn data_members(file: &SourceFile) -> Result<Option<Members>, FileError> {
     if file.read_at(0, MAGIC.len()).map_err(|e| FileError::of(&e))? != MAGIC {
         return Ok(None);
     }
-    let found = members(file)?;
-    if let Some(document) = found.document {
+    let contents = members(file)?;
+    if let Some(document) = contents.document {
         return Err(FileError::Bad(FILE_SKIPPED, format!("the content appears to be {document}")));
     }
-    Ok((!found.is_sheet).then_some(found))
+    Ok((!contents.is_sheet).then_some(contents))
 }
 
 /// Reads the list of an archive's members.
@@ -163,9 +163,9 @@ fn members(file: &SourceFile) -> Result<Members, FileError> {
             archive.len()
         )));
     }
-    let mut found =
+    let mut contents =
         Members { files: Vec::new(), notices: Vec::new(), is_sheet: false, document: None };
-    found.is_sheet =
+    contents.is_sheet =
         ["mimetype", "content.xml"].iter().all(|n| archive.index_for_name(n).is_some());
     let mut left = expansion_limit(file.size);
     let mut hidden = Vec::new();
@@ -182,8 +182,8 @@ fn members(file: &SourceFile) -> Result<Members, FileError> {
             .checked_sub(member.size())
             .ok_or_else(|| FileError::beyond_limit(expansion_message()))?;
         // Some programs use other capitals or backslashes, which the workbook reader accepts.
-        found.is_sheet |= name.to_ascii_lowercase().replace('\\', "/").starts_with("xl/workbook.");
-        found.document = found.document.or(match name.as_str() {
+        contents.is_sheet |= name.to_ascii_lowercase().replace('\\', "/").starts_with("xl/workbook.");
+        contents.document = contents.document.or(match name.as_str() {
             "word/document.xml" => Some("a Word document"),
             "ppt/presentation.xml" => Some("a presentation"),
             "META-INF/MANIFEST.MF" => Some("a Java archive"),
@@ -231,19 +231,19 @@ fn members(file: &SourceFile) -> Result<Members, FileError> {
         {
             member.omission = omission.or(Some(Omission::Doubtful));
         }
-        found.files.push(member);
+        contents.files.push(member);
     }
-    if let [only] = found.files.as_mut_slice() {
+    if let [only] = contents.files.as_mut_slice() {
         only.omission = None;
     }
     let unlisted = unlisted_members(&file, extents, archive.central_directory_start())?;
-    found.notices.extend(skipped(&hidden, "a part of the path starts with a dot"));
-    found.notices.extend(skipped(
+    contents.notices.extend(skipped(&hidden, "a part of the path starts with a dot"));
+    contents.notices.extend(skipped(
         &unlisted,
         "a later member has the same name, or the table of contents omits it and possibly those \
          after it",
     ));
-    file.take_failure().map_or(Ok(found), Err)
+    file.take_failure().map_or(Ok(contents), Err)
 }
 
 fn skipped(names: &[String], why: &str) -> Option<SourceNotice> {

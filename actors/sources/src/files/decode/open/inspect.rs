@@ -55,7 +55,7 @@ pub fn describe_place(
     let (content, file) = match member {
         Some(name) => {
             let members = archive::data_members(&file).ok()??.files;
-            open_member(&config, &file, members.iter().find(|own| own.name == name)?).ok()?
+            open_member(&config, &file, members.iter().find(|member| member.name == name)?).ok()?
         }
         None => (Content::of(&config, &path.to_string_lossy(), &file, false).ok()?, file),
     };

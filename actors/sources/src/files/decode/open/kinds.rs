@@ -79,7 +79,7 @@ pub fn describe(head: &[u8]) -> Option<String> {
         };
         return (is_text && !head.contains(&0)).then(|| text.to_owned());
     };
-    let known = match (kind.matcher_type(), kind.extension()) {
+    let description = match (kind.matcher_type(), kind.extension()) {
         (MatcherType::Image, _) => "an image",
         (_, "pdf") => "a PDF document",
         (_, "7z" | "rar" | "tar") => "an archive other than ZIP; extract it first",
@@ -88,5 +88,5 @@ pub fn describe(head: &[u8]) -> Option<String> {
         (_, "xml") => "XML; convert it to JSON or CSV",
         _ => return Some(format!("of the type {}", kind.mime_type())),
     };
-    Some(known.to_owned())
+    Some(description.to_owned())
 }

@@ -134,16 +134,16 @@ impl OpenFile {
         let from = Start::default();
         let part = Part::of(config, &self.now.name, stream);
         let next = open_member(&self.alias, &self.file, members, number + 1, from, (config, part));
-        let (found, reported) = next?;
+        let (member, reported) = next?;
         notices.extend(reported);
-        let Some(found) = found else { return Ok(false) };
-        self.take(found);
+        let Some(member) = member else { return Ok(false) };
+        self.take(member);
         self.is_unread = true;
         Ok(true)
     }
 
-    fn take(&mut self, found: InArchive) {
-        let InArchive { opened, coding, label, number, members } = found;
+    fn take(&mut self, member: InArchive) {
+        let InArchive { opened, coding, label, number, members } = member;
         self.body = opened.body;
         self.kind = opened.kind;
         self.coding = coding;
@@ -193,9 +193,9 @@ fn open_member(
         match opened {
             Ok((mut opened, coding)) => {
                 notices.extend(named(&name, std::mem::take(&mut opened.notices)));
-                let found =
+                let in_archive =
                     InArchive { opened, coding, label: format!("{name}@"), number, members };
-                return Ok((Some(found), notices));
+                return Ok((Some(in_archive), notices));
             }
             Err(FileError::Bad(kind, why)) => {
                 let outcome = if is_damage(kind) { "cannot read" } else { "skipped" };
@@ -309,11 +309,11 @@ pub fn open(
         let from = Start { at, ..start };
         let number = usize::try_from(number).unwrap_or(usize::MAX);
         let name = current.alias.clone();
-        let (found, notices) =
+        let (member, notices) =
             open_member(&name, &current.file, members, number, from, (config, part))?;
         reported.extend(notices);
-        if let Some(found) = found {
-            current.take(found);
+        if let Some(member) = member {
+            current.take(member);
         }
         return Ok((current, reported));
     }

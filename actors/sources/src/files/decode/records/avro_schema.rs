@@ -118,8 +118,8 @@ impl<'a> Names<'a> {
         };
         let is_definition = matches!(kind.as_str(), Some("record" | "error" | "enum" | "fixed"));
         if let Some(name) = name.filter(|_| is_definition) {
-            let known = self.defined.entry(name).or_default();
-            *known = known.max(extent);
+            let largest = self.defined.entry(name).or_default();
+            *largest = largest.max(extent);
         }
         Ok(extent.max(named))
     }

@@ -119,9 +119,9 @@ impl ParsedSample {
                 ScanResult::More => break,
             };
             let record = &sample[at..at + scanner.content(&rest[..end])];
-            let mut found: Vec<Cell<'_>> = Vec::new();
-            let read = cells(record, dialect, &mut found);
-            let texts = || found.into_iter().map(|c| c.text.trim().to_owned()).collect();
+            let mut row: Vec<Cell<'_>> = Vec::new();
+            let read = cells(record, dialect, &mut row);
+            let texts = || row.into_iter().map(|c| c.text.trim().to_owned()).collect();
             let line = Line { at: at..at + end, cells: read.is_ok().then(texts) };
             if line.cells.is_none() || line.filled() > 0 {
                 lines.push(line);

@@ -79,8 +79,8 @@ fn form(
 ) -> Result<Form, FileError> {
     if let Some(path) = path.filter(|p| !p.is_empty()) {
         let wrong = || format!("no array of records found at {path:?}; check records_path");
-        let found = list_at(read, path.trim_start_matches("$."), config, |_| true)?;
-        return found.ok_or_else(|| FileError::Bad("no_records", wrong()));
+        let list = list_at(read, path.trim_start_matches("$."), config, |_| true)?;
+        return list.ok_or_else(|| FileError::Bad("no_records", wrong()));
     }
     let sample = Sample::new(read)?;
     let bytes = &sample.bytes[..];
@@ -103,7 +103,7 @@ fn form(
         // An NDJSON file may have only one line so far.
         let is_open = path.is_none() && named != Framing::Line;
         let object = if is_open { examine(bytes, begin, DEPTH) } else { Object::Record };
-        let found = match object {
+        let detected_form = match object {
             Object::Record => Form::whole(framing),
             Object::Page(start) | Object::EmptyPage(start) => {
                 Form::list(Envelope::new(&bytes[..start], config.max_record_bytes))
@@ -112,7 +112,7 @@ fn form(
                 Form { notice: Some(nested_notice(&keys)), ..Form::whole(framing) }
             }
         };
-        Ok(Form { is_detected: is_open, ..found })
+        Ok(Form { is_detected: is_open, ..detected_form })
     };
     match Scanner::new(Framing::Json, false).scan(&bytes[begin..]) {
         ScanResult::End(n) => {
@@ -307,12 +307,12 @@ fn list_at(
     starts: impl Fn(u8) -> bool,
 ) -> Result<Option<Form>, FileError> {
     let is_wanted = |list: &str, first: u8| list == path && starts(first);
-    let found = Envelope::seek(read, &config.skip_lists, config.max_record_bytes, is_wanted);
+    let located = Envelope::seek(read, &config.skip_lists, config.max_record_bytes, is_wanted);
     let list = |(envelope, first): (Envelope, u8)| Form {
         has_lists: first == b'[',
         ..Form::list(envelope)
     };
-    Ok(found.map_err(|e| FileError::of(&e))?.map(list))
+    Ok(located.map_err(|e| FileError::of(&e))?.map(list))
 }
 
 /// Determines the layout by the connector's setting, the table's path or else detection.
@@ -321,14 +321,14 @@ pub fn table_form(
     named: Framing,
     config: &FilesConfig,
 ) -> Result<Form, FileError> {
-    let mut found = form(open()?, named, config.records_path.as_deref(), config)?;
+    let mut file_form = form(open()?, named, config.records_path.as_deref(), config)?;
     let path_of = |form: &Form| form.envelope.as_ref().map(|around| around.records().join("."));
-    if let Some(shared) = config.table_path.as_ref().filter(|_| found.is_detected) {
-        let detected = path_of(&found);
+    if let Some(shared) = config.table_path.as_ref().filter(|_| file_form.is_detected) {
+        let detected = path_of(&file_form);
         let mut lists = Vec::new();
-        let known = shared.get();
-        let is_column = detected.as_ref().is_some_and(|path| is_in_column(path, &known.fields));
-        match known.table.as_deref() {
+        let shared_table = shared.get();
+        let is_column = detected.as_ref().is_some_and(|path| is_in_column(path, &shared_table.fields));
+        match shared_table.table.as_deref() {
             Some(ALL_LISTS) => {
                 let note = |path: &str, first: u8| {
                     lists.extend((first == b'{').then(|| path.to_owned()));
@@ -336,22 +336,22 @@ pub fn table_form(
                 };
                 Envelope::seek(open()?, &[], 0, note).map_err(|e| FileError::of(&e))?;
             }
-            Some(WHOLE_DOCUMENT) => found = form(open()?, named, Some(""), config)?,
-            None if is_column => found = form(open()?, named, Some(""), config)?,
+            Some(WHOLE_DOCUMENT) => file_form = form(open()?, named, Some(""), config)?,
+            None if is_column => file_form = form(open()?, named, Some(""), config)?,
             Some(path) if detected.as_deref() != Some(path) => {
-                found = list_at(open()?, path, config, |first| b"{[]".contains(&first))?
-                    .unwrap_or(found);
+                file_form = list_at(open()?, path, config, |first| b"{[]".contains(&first))?
+                    .unwrap_or(file_form);
             }
             _ => {}
         }
         shared.update(|paths| {
-            paths.read = path_of(&found);
+            paths.read = path_of(&file_form);
             paths.lists = lists;
             paths.is_overriding = paths.read != detected;
             paths.table = paths.table.take().or(detected.filter(|_| !is_column));
         });
     }
-    Ok(found)
+    Ok(file_form)
 }
 
 #[cfg(test)]
@@ -360,9 +360,9 @@ mod tests {
     use super::*;
 
     fn of(text: &'static str, path: Option<&str>) -> (Framing, &'static str) {
-        let found =
+        let detected =
             form(Box::new(text.as_bytes()), Framing::Json, path, &FilesConfig::default()).unwrap();
-        (found.framing, text[found.start as usize..].trim_start().split('\n').next().unwrap())
+        (detected.framing, text[detected.start as usize..].trim_start().split('\n').next().unwrap())
     }
 
     #[test]

@@ -237,8 +237,8 @@ impl Framer {
             let place = base + pos as u64;
             let n = match self.record_end(&buf[pos..], scanned - pos, place, &mut fault) {
                 Ok(n) => n,
-                Err(known) => {
-                    scanned = pos + known;
+                Err(examined) => {
+                    scanned = pos + examined;
                     break;
                 }
             };
@@ -355,27 +355,27 @@ impl Framer {
         fault: &mut Option<FileError>,
     ) -> Result<usize, usize> {
         if let Some(next) = self.by_line.then(|| self.scanner.cut(rest)).flatten() {
-            let found = self.scanner.scan(&rest[..next]);
+            let outcome = self.scanner.scan(&rest[..next]);
             self.scanner.begin();
-            return Ok(if let ScanResult::End(n) = found { n } else { next });
+            return Ok(if let ScanResult::End(n) = outcome { n } else { next });
         }
-        let found = self.scanner.scan(&rest[scanned..]);
+        let outcome = self.scanner.scan(&rest[scanned..]);
         let size_limit = self.limit + LINE_END;
-        let n = match found {
+        let n = match outcome {
             ScanResult::End(n) | ScanResult::Broken(n) => scanned + n,
             ScanResult::More => rest.len(),
         };
-        let is_broken = match (found, self.scanner.framing()) {
+        let is_broken = match (outcome, self.scanner.framing()) {
             (ScanResult::End(_), Framing::Csv(dialect)) => {
                 self.scanner.was_multiline && hides_records(&rest[..n], dialect, self.columns)
             }
-            _ => matches!(found, ScanResult::Broken(_)),
+            _ => matches!(outcome, ScanResult::Broken(_)),
         };
         let head = (is_broken || n > size_limit).then(|| &rest[..rest.len().min(size_limit + 1)]);
         if let Some(cut) = head.and_then(|head| self.scanner.cut(head)) {
             let is_whole = match self.reopen.as_ref().filter(|_| !is_broken) {
                 None => Ok(false),
-                Some(_) if found != ScanResult::More => Ok(closes(&rest[..n])),
+                Some(_) if outcome != ScanResult::More => Ok(closes(&rest[..n])),
                 Some(reopen) => is_closed(reopen, place, self.scanner.framing()),
             };
             if is_whole.map_err(|e| *fault = Some(e)) == Ok(false) {
@@ -383,7 +383,7 @@ impl Framer {
                 return Ok(cut);
             }
         }
-        match found {
+        match outcome {
             ScanResult::More => Err(rest.len()),
             // The next record may start in the next block.
             ScanResult::Broken(_) if rest.len() <= size_limit => Err(0),
@@ -425,20 +425,20 @@ impl Framer {
         }
         let rest = &self.carry[at..];
         let Some(end) = memchr::memchr(b'\n', rest) else { return false };
-        let mut found = Vec::new();
+        let mut row = Vec::new();
         let line = std::str::from_utf8(&rest[..end]).unwrap_or_default().trim_end();
-        cells(line, dialect, &mut found).is_ok()
-            && (self.columns == 0 || found.len() == self.columns)
+        cells(line, dialect, &mut row).is_ok()
+            && (self.columns == 0 || row.len() == self.columns)
     }
 
     /// Returns whether the unterminated record has too few cells and may be incomplete.
     pub fn is_short(&self) -> bool {
         let Framing::Csv(dialect) = self.scanner.framing() else { return false };
-        let mut found = Vec::new();
+        let mut row = Vec::new();
         let line = std::str::from_utf8(&self.carry).unwrap_or_default();
         !line.ends_with('\n')
-            && cells(line, dialect, &mut found).is_ok()
-            && found.len() < self.columns
+            && cells(line, dialect, &mut row).is_ok()
+            && row.len() < self.columns
     }
 
     fn keep_rest(&mut self, buf: &[u8], pos: usize) {

@@ -13,10 +13,10 @@ const MANY_LINES: usize = 10;
 pub fn valid_width(record: &[u8], dialect: Dialect) -> Option<usize> {
     let text = String::from_utf8_lossy(record);
     let text = text.trim_end_matches(['\r', '\n']);
-    let mut found = Vec::new();
-    let is_valid = is_well_formed(text, dialect, &mut found)
-        && found.iter().all(|cell| cell.quoted || !cell.text.contains('"'));
-    is_valid.then_some(found.len())
+    let mut row = Vec::new();
+    let is_valid = is_well_formed(text, dialect, &mut row)
+        && row.iter().all(|cell| cell.quoted || !cell.text.contains('"'));
+    is_valid.then_some(row.len())
 }
 
 /// Returns whether an invalid multi-line record is really several between two stray quotes.
@@ -30,7 +30,7 @@ pub fn resembles_records(record: &[u8], dialect: Dialect, columns: usize) -> boo
         return false;
     }
     let text = String::from_utf8_lossy(record);
-    let mut found = Vec::new();
+    let mut row = Vec::new();
     let mut lines = 0;
     let mut full = 0;
     let mut alike = 0;
@@ -38,10 +38,10 @@ pub fn resembles_records(record: &[u8], dialect: Dialect, columns: usize) -> boo
     for line in text.lines().filter(|line| !line.is_empty()) {
         let is_full = [dialect, Dialect { quotes: Quotes::Text, ..dialect }]
             .into_iter()
-            .any(|dialect| cells(line, dialect, &mut found).is_ok() && found.len() == columns);
+            .any(|dialect| cells(line, dialect, &mut row).is_ok() && row.len() == columns);
         lines += 1;
         if is_full {
-            let shape = Shape::of(&found[0].text);
+            let shape = Shape::of(&row[0].text);
             full += 1;
             alike += usize::from(*first.get_or_insert(shape) == shape && shape.is_value());
         } else if lines == 1 {
@@ -68,9 +68,9 @@ pub fn other_escaping(bytes: &[u8], dialect: Dialect, awaited: usize) -> Option<
     let finder = memmem::Finder::new(b"\\\"");
     let mut end = 0;
     loop {
-        let found = end + finder.find(&bytes[end..])?;
-        let start = memrchr(b'\n', &bytes[..found]).map_or(0, |at| at + 1);
-        end = memchr(b'\n', &bytes[found..]).map_or(bytes.len(), |at| found + at);
+        let match_at = end + finder.find(&bytes[end..])?;
+        let start = memrchr(b'\n', &bytes[..match_at]).map_or(0, |at| at + 1);
+        end = memchr(b'\n', &bytes[match_at..]).map_or(bytes.len(), |at| match_at + at);
         let line = String::from_utf8_lossy(&bytes[start..end]);
         let fits = |dialect| is_well_formed(&line, dialect, &mut Vec::new());
         if !fits(dialect) && fits(other) {

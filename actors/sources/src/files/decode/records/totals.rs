@@ -44,17 +44,17 @@ pub fn is_blank(row: &[u8], dialect: Dialect) -> bool {
     }
     // A quoted delimiter or quote is a value.
     let text = String::from_utf8_lossy(row.trim_ascii_end());
-    let mut found = Vec::new();
-    let is_readable = cells(&text, dialect, &mut found).is_ok();
-    !is_readable || found.iter().all(|cell| !cell.quoted || cell.text.trim().is_empty())
+    let mut row = Vec::new();
+    let is_readable = cells(&text, dialect, &mut row).is_ok();
+    !is_readable || row.iter().all(|cell| !cell.quoted || cell.text.trim().is_empty())
 }
 
 impl CsvTable {
     fn row(&self, line: &[u8]) -> Option<Row> {
         let text = String::from_utf8_lossy(line);
-        let mut found = Vec::new();
-        cells(text.trim_end_matches(['\r', '\n']), self.dialect, &mut found).ok()?;
-        let cells = found.iter().map(|cell| cell.text.trim().to_owned()).collect();
+        let mut row = Vec::new();
+        cells(text.trim_end_matches(['\r', '\n']), self.dialect, &mut row).ok()?;
+        let cells = row.iter().map(|cell| cell.text.trim().to_owned()).collect();
         Some(Row { cells, ..Row::default() })
     }
 

@@ -65,11 +65,11 @@ fn infer(rows: &RecordBatch, is_arrow: bool) -> (Table, Vec<(u64, String)>) {
     let mut inference = Inference::default();
     let mut seen = Vec::new();
     for part in [rows.slice(0, 1), rows.slice(1, rows.num_rows() - 1)] {
-        let each = |record: u64, _: usize, text: &str| seen.push((record, text.to_owned()));
+        let visit = |record: u64, _: usize, text: &str| seen.push((record, text.to_owned()));
         if is_arrow {
-            inference.take_rows(&part, |_| true, each).unwrap();
+            inference.take_rows(&part, |_| true, visit).unwrap();
         } else {
-            inference.take_with(&as_records(&part), each);
+            inference.take_with(&as_records(&part), visit);
         }
     }
     (inference.finish("t", FormatHints::default()), seen)
@@ -78,10 +78,10 @@ fn infer(rows: &RecordBatch, is_arrow: bool) -> (Table, Vec<(u64, String)>) {
 fn compare(column: ArrayRef, stored_kind: Kind) {
     let rows = RecordBatch::try_from_iter([("v", column)]).unwrap();
     assert!(is_flat(rows.schema_ref()));
-    let (ours, our_values) = infer(&rows, true);
+    let (columnar, our_values) = infer(&rows, true);
     let (json, json_values) = infer(&rows, false);
     assert_eq!(our_values, json_values);
-    let [a, b] = [&ours, &json].map(|table| {
+    let [a, b] = [&columnar, &json].map(|table| {
         let field = &table.fields[0];
         (new_pack(table, Identity::Position), &field.example, field.nulls, &field.remark)
     });
@@ -90,8 +90,8 @@ fn compare(column: ArrayRef, stored_kind: Kind) {
     earlier.fields[0].kind = stored_kind;
     earlier.fields[0].format = None;
     let stored = Stored::new(new_pack(&earlier, Identity::Position), "t", None).unwrap();
-    if ours.relevant_values(Some(&stored.entity)) != Relevant::All {
-        let [a, b] = [&ours, &json].map(|table| {
+    if columnar.relevant_values(Some(&stored.entity)) != Relevant::All {
+        let [a, b] = [&columnar, &json].map(|table| {
             let merged = extend_pack(table, stored.files.clone(), true).unwrap();
             (merged.remarks, merged.files)
         });

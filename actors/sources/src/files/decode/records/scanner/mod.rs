@@ -115,18 +115,18 @@ impl Scanner {
 
     /// Continues scanning the current record.
     pub fn scan(&mut self, bytes: &[u8]) -> ScanResult {
-        let found = match self.framing {
+        let outcome = match self.framing {
             Framing::Line => {
                 memchr(b'\n', bytes).map_or(ScanResult::More, |i| ScanResult::End(i + 1))
             }
             Framing::Csv(dialect) => self.line.scan(bytes, dialect),
             Framing::Json | Framing::Elements => self.value.scan(bytes),
         };
-        if found != ScanResult::More {
+        if outcome != ScanResult::More {
             self.was_multiline = self.line.is_multiline;
             self.begin();
         }
-        found
+        outcome
     }
 
     /// Resets the state for a new record.

@@ -80,7 +80,7 @@ impl Book {
     pub fn tabs(&mut self) -> Result<Vec<Tab>, FileError> {
         let sheets = self.sheets.sheets_metadata().iter().filter(|s| s.typ == SheetType::WorkSheet);
         let names: Vec<String> = sheets.map(|sheet| sheet.name.clone()).collect();
-        let own: HashSet<String> = names.iter().map(|name| stream_name(name)).collect();
+        let sheet_streams: HashSet<String> = names.iter().map(|name| stream_name(name)).collect();
         let mut tabs = Vec::new();
         let mut taken = HashSet::new();
         for name in names {
@@ -89,7 +89,7 @@ impl Book {
             }
             let mut stream = stream_name(&name);
             let mut copy = 1;
-            while copy > 1 && own.contains(&stream) || !taken.insert(stream.clone()) {
+            while copy > 1 && sheet_streams.contains(&stream) || !taken.insert(stream.clone()) {
                 copy += 1;
                 stream = format!("{}_{copy}", stream_name(&name));
             }

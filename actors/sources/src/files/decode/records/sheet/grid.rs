@@ -45,7 +45,7 @@ pub fn too_large() -> FileError {
 
 /// Returns a row's cell in a column.
 pub fn cell(cells: &Cells, column: u32) -> Option<&Data> {
-    cells.binary_search_by_key(&column, |(own, _)| *own).ok().map(|at| &cells[at].1)
+    cells.binary_search_by_key(&column, |(cell_column, _)| *cell_column).ok().map(|at| &cells[at].1)
 }
 
 impl Grid {
@@ -66,7 +66,7 @@ impl Grid {
             return Err(too_large());
         }
         let cells = self.rows.entry(row).or_default();
-        if let Err(at) = cells.binary_search_by_key(&column, |(own, _)| *own) {
+        if let Err(at) = cells.binary_search_by_key(&column, |(cell_column, _)| *cell_column) {
             cells.insert(at, (column, value));
         }
         Ok(())
@@ -110,7 +110,7 @@ impl Grid {
     pub fn show_codes(&mut self) {
         for ((row, column), text) in std::mem::take(&mut self.codes) {
             let Some(cells) = self.rows.get_mut(&row) else { continue };
-            if let Ok(at) = cells.binary_search_by_key(&column, |(own, _)| *own) {
+            if let Ok(at) = cells.binary_search_by_key(&column, |(cell_column, _)| *cell_column) {
                 cells[at].1 = Data::String(text);
             }
         }

@@ -26,8 +26,8 @@ pub struct Survey {
 }
 
 pub(super) fn attribute<T: std::str::FromStr>(element: &BytesStart<'_>, name: &str) -> Option<T> {
-    let found = element.try_get_attribute(name).ok().flatten();
-    found.and_then(|a| a.value.parse().ok())
+    let attribute = element.try_get_attribute(name).ok().flatten();
+    attribute.and_then(|a| a.value.parse().ok())
 }
 
 fn count(element: &BytesStart<'_>, name: &str) -> u32 {
@@ -73,10 +73,10 @@ pub fn survey(content: impl BufRead, with_signs: bool) -> Result<Vec<Survey>, Fi
         let has_paragraph = matches!(event, Ok(Event::Start(_)));
         let element = match event {
             Ok(Event::Start(element) | Event::Empty(element)) => element,
-            Ok(Event::Text(own)) if !own.trim_ascii().is_empty() => {
-                let shown: &str = &own;
+            Ok(Event::Text(content)) if !content.trim_ascii().is_empty() => {
+                let shown: &str = &content;
                 let is_kept = number.is_some_and(|number| is_code(shown, number));
-                let size = own.len() + if is_kept { size_of::<Code>() } else { 0 };
+                let size = content.len() + if is_kept { size_of::<Code>() } else { 0 };
                 text = text.saturating_add(size.saturating_mul(rows.len() * columns.len()));
                 if let Some(sheet) = sheets.last_mut().filter(|_| is_kept && text <= MAX_TEXT) {
                     for at in columns.clone() {
