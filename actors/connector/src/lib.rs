@@ -2,6 +2,11 @@
 //!
 //! Files, APIs, queues and streams share one model. A stream has shards, which may split. Each
 //! shard has an opaque position and yields batches of raw records.
+//!
+//! A **notice** is a warning about the source that does not stop ingestion. A source's **reach** is
+//! the directories, hosts and credentials that the node lets it use, and its **host** is its
+//! interface to the node. An **inbox** keeps a connector's pushed requests until they are in
+//! Bronze.
 
 pub mod access;
 pub mod aws;

@@ -1,6 +1,10 @@
 //! Keeps Gold marts and Platinum search indexes up to date with Silver, and runs pack diffs and
 //! drift checks.
 //!
+//! A mart stores one set of rows per UTC date, called a **day**. A **build** writes the rows of one
+//! day from one snapshot. A **refresh** is a build that computes only the keys whose inputs
+//! changed. The marts that a mart reads are its **upstream** marts.
+//!
 //! - [`Builder`] detects changes and runs builds for several tenants in parallel. [`plan`] schedules
 //!   a build after a burst of changes, periodically under continuous changes, and daily. Marts can
 //!   also be built on request.

@@ -1,5 +1,9 @@
 //! Assigns shards and buckets to nodes.
 //!
+//! A **unit** is a shard or a bucket, and its **weight** is its load as an integer. A **pool** is a
+//! set of nodes that may take the same units. A **round** is one call of the solver. A **pinned**
+//! unit stays on its node as long as that is eligible.
+//!
 //! The leader calls [`solve_colocated`] with data from the catalog and heartbeats, and proposes the
 //! result. [`solve`] is pure, deterministic and independent of input order. Its rules, by priority:
 //!

@@ -1,5 +1,10 @@
 //! Transactions on a Silver table: loads, replacements, column changes and their undoing.
 //!
+//! The [crate documentation](crate) defines operations, revisions and swaps, and what it means to
+//! withdraw and release records. The **boundary** of a replacement is the set of earlier records
+//! that it supersedes. Committing it withdraws those that are in effect, and undoing it releases
+//! them. A **staged** export is in Bronze, but stays withdrawn until it is applied.
+//!
 //! A transaction holds the table's name in the catalog, so others queue behind it. An ordinary load
 //! merges its records as they arrive, and the catalog hides them from queries until it commits.
 //! Everything else is a *revision*: a rebuild from other records or with another pack, which one

@@ -8,6 +8,11 @@
 //! 2. Until the rule is confirmed, a file that could double or delete rows is held, and the table
 //!    has one question, a [`Choice`].
 //! 3. Order comes from the records' version, else from the names, else from arrival.
+//!
+//! A **slice** is the rows that one export replaces: those of a period, folder or file, those that
+//! share a column's values with it, or all. A **held** file is in Bronze, but has no effect on the
+//! table until a user decides. A **doubt** is the reason for holding it. A **survey** is a sample
+//! of a file's records, by which files are compared.
 
 mod choice;
 mod dates;

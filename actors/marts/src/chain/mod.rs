@@ -1,6 +1,9 @@
 //! Builds marts that read each other. All marts of a [`Round`] are built from one snapshot, and a
 //! mart is built only if its upstream marts are current at that snapshot, so it never combines an
 //! older mart with newer Silver rows. [`run`] orders the builds, and [`commit`] publishes them.
+//!
+//! A **round** is a tenant's marts at one snapshot, in build order. A **chain** is a group of due
+//! marts that are connected by reading each other, and so share a commit.
 
 mod commit;
 mod current;

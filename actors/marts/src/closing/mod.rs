@@ -1,4 +1,9 @@
 //! Closed months: computes the figures and rows to store, and reports when they are restated.
+//!
+//! A **figure** is the value of a metric for a month. A **closing** stores a month's figures as
+//! they were known at that time, and can **lock** the rows of marts by copying them to
+//! `system.closed_rows`. A figure is **restated** when its current value differs from the stored
+//! one.
 
 mod causes;
 mod check;

@@ -1,6 +1,8 @@
 //! Clusters members by the text of their rows. The first members form a sample, from which
 //! [`kmeans`] computes the clusters and [`terms`] the labels. The rest are assigned as they stream
 //! in.
+//!
+//! A **member** is what is clustered, such as a customer. It has an ID, a name and rows of text.
 
 mod kmeans;
 mod terms;

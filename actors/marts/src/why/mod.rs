@@ -1,5 +1,8 @@
 //! Explains the change of a metric between two instants.
 //!
+//! A **line** of an explanation is a row, balance or distinct value whose contribution changed, and
+//! its **cause** is the kind of change behind it.
+//!
 //! The formula is split into [`terms`] that are sums over rows. [`compare`] evaluates each term per
 //! row at both instants, and [`trace`] follows the largest differences to their source [`records`].
 

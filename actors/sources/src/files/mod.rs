@@ -1,6 +1,11 @@
 //! The `files` connector reads CSV, JSON, workbooks, Parquet and Avro from a local directory, an S3
 //! prefix or uploads. Files may be compressed or in ZIP archives.
 //!
+//! A **pass** lists a shard's files once and reads those that may have unread records. A
+//! **bookmark** records how much of one file has been read. A **mirror** deletes the rows of
+//! documents that have left the folder. `lakewright_connector::delivery` defines deliveries,
+//! exports and slices.
+//!
 //! A file passes through `find`, `decode`, `decide` and `commit`. No stage imports a later one.
 //!
 //! **Records.** A JSON record is a line, a top-level value or an array element, as detected by

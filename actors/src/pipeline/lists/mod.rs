@@ -1,5 +1,8 @@
 //! Makes the rows of child tables from the records that their parents accept.
 //!
+//! An **element** is one value of a list in the parent's record. Each record also gives a **head**,
+//! which has the parent's version and the list's length, and never becomes a row.
+//!
 //! Each element is validated like a record of its own. It takes its address, version and scope from
 //! the parent's row, and follows a head by which the merge orders it. Counts, quality results and
 //! dead letters remain those of records: an invalid element has no row and rejects its record for

@@ -1,4 +1,9 @@
 //! Recognizes an erased person in records and rows, knowing only HMACs of their identifiers.
+//!
+//! A **subject** is the identifiers and row keys of one or more people, and a **term** is one
+//! hashed identifier. A record is either about the subject, or has only a **reference** to them, as
+//! in `owner_email`. A **claim** is what an erased key says about a record that has no identifier.
+//! It can be limited to a **generation**: the records of a table between two replacements.
 
 mod claims;
 mod encodings;

@@ -1,5 +1,8 @@
 //! Repairs missing and damaged objects.
 //!
+//! The **scrub** reads the whole lake at a limited rate. A **suspect** is an object that could not
+//! be read intact. If a second read confirms that, the catalog records it as **damage**.
+//!
 //! Reads and the scrub name suspects. [`report`] reads a suspect again and records it in the catalog,
 //! which outdates the mart, index or Iceberg table that used it, so that its own job replaces it.
 //! [`silver`] reproduces Silver tables, and [`review`] ends the records.

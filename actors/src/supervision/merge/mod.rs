@@ -1,6 +1,10 @@
 //! The merge actor, supervised by its tenant. It owns one Silver bucket for an epoch, merges queued
 //! Bronze commits in order in a background task, and commits the watermark with the rows. It stops
 //! when idle and restarts on demand.
+//!
+//! A **session** merges consecutive Bronze commits into new files, which stay invisible until they
+//! are committed. An **index run** is an immutable part of the key index, and is unrelated to a
+//! connector's run.
 
 mod actor;
 mod compact;
