@@ -43,7 +43,7 @@ pub use crate::statements::key_listing::{KeyListing, ReferenceListing};
 pub use crate::statements::listing::TableListing;
 pub use crate::statements::origins::{is_padded, origin};
 pub use crate::statements::short::{Pattern, ShortPlan, ShortQuery, ShortText};
-pub use crate::statements::trace::found::Traced;
+pub use crate::statements::trace::collected::Traced;
 pub use lakewright_sql::rewrite::limits::check_text as check_statement_text;
 pub use lakewright_sql::statement;
 
@@ -89,7 +89,7 @@ pub mod marts {
     };
     pub use crate::relations::relation::Relation;
     pub use crate::statements::coupling::Coupling;
-    pub use crate::statements::trace::found::{Traced, TracedRows};
+    pub use crate::statements::trace::collected::{Traced, TracedRows};
     pub use crate::statements::trace::largest::Largest;
 }
 

@@ -84,13 +84,13 @@ impl Scalar {
 /// Checks the number of arguments and returns their parameters' types.
 pub(crate) fn expect_arguments(
     name: &str,
-    given: &[DataType],
+    argument_types: &[DataType],
     required: usize,
     parameters: &[DataType],
 ) -> DfResult<Vec<DataType>> {
-    match parameters.get(..given.len()) {
+    match parameters.get(..argument_types.len()) {
         Some(types) if types.len() >= required => Ok(types.to_vec()),
-        _ => plan_err!("function {name} does not accept {} arguments", given.len()),
+        _ => plan_err!("function {name} does not accept {} arguments", argument_types.len()),
     }
 }
 

@@ -21,7 +21,7 @@ pub(crate) const CHARGE_INTERVAL: Duration = Duration::from_millis(500);
 /// Returns whether the estimated row count of any operator reaches the threshold.
 pub(crate) fn is_long(plan: &Arc<dyn ExecutionPlan>) -> bool {
     let rows =
-        plan.partition_statistics(None).ok().and_then(|known| known.num_rows.get_value().copied());
+        plan.partition_statistics(None).ok().and_then(|statistics| statistics.num_rows.get_value().copied());
     rows.is_some_and(|rows| rows >= LONG_QUERY_ROWS) || plan.children().into_iter().any(is_long)
 }
 
@@ -76,7 +76,7 @@ impl Drop for CpuMeter {
 
 /// Returns the total compute time of a plan's operators.
 fn compute_time(plan: &Arc<dyn ExecutionPlan>) -> Duration {
-    let own = plan.metrics().and_then(|metrics| metrics.elapsed_compute()).unwrap_or(0);
-    let own = Duration::from_nanos(u64::try_from(own).unwrap_or(u64::MAX));
-    plan.children().into_iter().map(compute_time).fold(own, Duration::saturating_add)
+    let nanoseconds = plan.metrics().and_then(|metrics| metrics.elapsed_compute()).unwrap_or(0);
+    let elapsed = Duration::from_nanos(u64::try_from(nanoseconds).unwrap_or(u64::MAX));
+    plan.children().into_iter().map(compute_time).fold(elapsed, Duration::saturating_add)
 }

@@ -286,9 +286,9 @@ fn parser(e: &ParserError) -> &str {
     }
 }
 
-fn no_column(wanted: &Column, known: &[Column]) -> String {
+fn no_column(wanted: &Column, valid_columns: &[Column]) -> String {
     let mut names: Vec<&str> =
-        known.iter().map(Column::name).filter(|n| !n.starts_with('_')).collect();
+        valid_columns.iter().map(Column::name).filter(|n| !n.starts_with('_')).collect();
     names.sort_unstable();
     names.dedup();
     format!(
@@ -299,17 +299,17 @@ fn no_column(wanted: &Column, known: &[Column]) -> String {
 }
 
 /// Adds suggestions to a "table not found" error.
-pub(crate) fn with_tables(e: Error, known: impl FnOnce() -> Vec<(Layer, String)>) -> Error {
+pub(crate) fn with_tables(e: Error, list_tables: impl FnOnce() -> Vec<(Layer, String)>) -> Error {
     let named = e.message.strip_suffix("' not found").and_then(|m| m.rsplit_once("table '"));
     let Some((_, wanted)) = named else { return e };
     // Omit the catalog name.
     let wanted = wanted.split_once('.').map_or(wanted, |(_, rest)| rest);
-    let known = known();
+    let tables = list_tables();
     let (has_layer, name) =
         wanted.rsplit_once('.').map_or((false, wanted), |(_, name)| (true, name));
-    let near = nearest(name, known.iter().map(|(_, name)| name.as_str()));
+    let near = nearest(name, tables.iter().map(|(_, name)| name.as_str()));
     let mut suggestions: Vec<String> = Vec::new();
-    for (layer, name) in known.iter().filter(|(_, name)| near.contains(&name.as_str())) {
+    for (layer, name) in tables.iter().filter(|(_, name)| near.contains(&name.as_str())) {
         let sql_name = if has_layer { format!("{layer}.{name}") } else { name.clone() };
         if !suggestions.contains(&sql_name) {
             suggestions.push(sql_name);
@@ -379,7 +379,7 @@ mod tests {
     }
 
     fn not_found(name: &str) -> String {
-        let known = || {
+        let list_tables = || {
             vec![
                 (Layer::Gold, "pipeline_mart".to_owned()),
                 (Layer::Silver, "opportunity".to_owned()),
@@ -391,7 +391,7 @@ mod tests {
                 ErrorCode::InvalidArgument,
                 format!("Error during planning: {name} not found"),
             ),
-            known,
+            list_tables,
         )
         .message
     }
@@ -418,8 +418,8 @@ mod tests {
 
     #[test]
     fn a_missing_column_error_suggests_alternatives() {
-        let text = |name: &str, known: &[&str]| {
-            let valid_fields = known.iter().map(|n| Column::new_unqualified(*n)).collect();
+        let text = |name: &str, column_names: &[&str]| {
+            let valid_fields = column_names.iter().map(|n| Column::new_unqualified(*n)).collect();
             let e = SchemaError::FieldNotFound {
                 field: Box::new(Column::new_unqualified(name)),
                 valid_fields,

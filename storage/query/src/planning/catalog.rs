@@ -108,21 +108,21 @@ pub(crate) async fn provider(
     }
     let stored = stored_name(name).filter(|_| layer == Layer::Silver);
     let stored = stored.as_deref().unwrap_or(name);
-    let found = match replacement(scope, layer, stored).await? {
+    let provider = match replacement(scope, layer, stored).await? {
         Some(relation) => Some(relation.provider()),
         None => scope.stored(layer, stored).await?,
     };
-    match found {
-        Some(found) if layer == Layer::Silver && name.ends_with("__changes") => {
-            Ok(Some(net_changes(name, found).map_err(|e| query_error(&e))?))
+    match provider {
+        Some(provider) if layer == Layer::Silver && name.ends_with("__changes") => {
+            Ok(Some(net_changes(name, provider).map_err(|e| query_error(&e))?))
         }
-        Some(found) if layer == Layer::Gold && scope.shows_ctid_of(name)? => {
-            Ok(Some(Box::pin(with_ctid(scope, found)).await?))
+        Some(provider) if layer == Layer::Gold && scope.shows_ctid_of(name)? => {
+            Ok(Some(Box::pin(with_ctid(scope, provider)).await?))
         }
-        Some(found) if layer == Layer::Bronze => {
-            Ok(Some(Box::pin(committed_records(scope, name, found)).await?))
+        Some(provider) if layer == Layer::Bronze => {
+            Ok(Some(Box::pin(committed_records(scope, name, provider)).await?))
         }
-        found => Ok(found),
+        provider => Ok(provider),
     }
 }
 
@@ -138,8 +138,8 @@ pub(crate) fn replacement<'a>(
             return Ok(Some(Relation::empty(layer, name, schema)));
         }
         for substitute in &scope.overlay.substitutes {
-            if let Some(found) = substitute.table(layer, name).await? {
-                return Ok(Some(found));
+            if let Some(provider) = substitute.table(layer, name).await? {
+                return Ok(Some(provider));
             }
         }
         shape::unstored_mart(scope, layer, name).await
@@ -165,20 +165,20 @@ pub fn table_of(scan: &TableScan) -> Option<(Layer, String)> {
 
 /// Returns the distinct tables that a plan reads.
 pub(crate) fn tables_read(plan: &LogicalPlan) -> Result<Vec<(Layer, String)>, Error> {
-    let mut found = Vec::new();
+    let mut tables = Vec::new();
     let walk = plan.apply_with_subqueries(|node| {
         if let LogicalPlan::TableScan(scan) = node {
-            found.extend(table_of(scan));
+            tables.extend(table_of(scan));
             if let Ok(provider) = source_as_provider(&scan.source) {
                 let provider = provider.as_ref() as &dyn Any;
-                found.extend(provider.downcast_ref().into_iter().flat_map(Computed::reads));
-                found.extend(provider.downcast_ref().into_iter().flat_map(SearchTable::reads));
+                tables.extend(provider.downcast_ref().into_iter().flat_map(Computed::reads));
+                tables.extend(provider.downcast_ref().into_iter().flat_map(SearchTable::reads));
             }
         }
         Ok(TreeNodeRecursion::Continue)
     });
     walk.map_err(|e| query_error(&e))?;
-    found.sort_by(|a, b| (a.0.as_str(), &a.1).cmp(&(b.0.as_str(), &b.1)));
-    found.dedup();
-    Ok(found)
+    tables.sort_by(|a, b| (a.0.as_str(), &a.1).cmp(&(b.0.as_str(), &b.1)));
+    tables.dedup();
+    Ok(tables)
 }

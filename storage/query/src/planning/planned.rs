@@ -111,7 +111,7 @@ impl Planned {
         state: &SessionState,
         bind: &dyn Fn(LogicalPlan) -> DfResult<LogicalPlan>,
     ) -> Result<Self, Error> {
-        let reuse = self.reuse.as_ref().and_then(|own| own.of_derived(&plan)).map(Arc::new);
+        let reuse = self.reuse.as_ref().and_then(|reuse| reuse.of_derived(&plan)).map(Arc::new);
         let generic = Self { reuse, ..self.with_plan(plan) };
         let typed = generic.typed(state)?;
         let plan = bind(typed.plan.clone()).map_err(|e| query_error(&e))?;
@@ -167,8 +167,8 @@ impl Planned {
     }
 
     fn typed(&self, state: &SessionState) -> Result<&Typed, Error> {
-        if let Some(known) = self.optimized.get() {
-            return Ok(known);
+        if let Some(cached) = self.optimized.get() {
+            return Ok(cached);
         }
         let optimize = || {
             let typed = planning(|| {
@@ -226,31 +226,31 @@ impl Planned {
     /// Returns whether the query calls `nextval` or `setval`.
     pub fn changes_sequence(&self) -> Result<bool, Error> {
         let changes = |e: &Expr| matches!(e, Expr::ScalarFunction(f) if ["nextval", "setval"].contains(&f.name()));
-        let mut found = false;
+        let mut can_change = false;
         let walk = self.plan.apply_with_subqueries(|node| {
             node.apply_expressions(|e| {
-                found |= e.exists(|e| Ok(changes(e)))?;
+                can_change |= e.exists(|e| Ok(changes(e)))?;
                 Ok(TreeNodeRecursion::Continue)
             })
         });
         walk.map_err(|e| query_error(&e))?;
-        Ok(found)
+        Ok(can_change)
     }
 
     /// Returns whether the query may depend on the current time, as with `now()`. A search filter
     /// always counts, because it is planned during execution.
     pub fn depends_on_now(&self) -> Result<bool, Error> {
         let is_timed = |e: &Expr| matches!(e, Expr::ScalarFunction(f) if f.func.signature().volatility == Volatility::Stable);
-        let mut found = false;
+        let mut uses_time = false;
         let walk = self.plan.apply_with_subqueries(|node| {
-            found |= table::has_condition(node);
+            uses_time |= table::has_condition(node);
             node.apply_expressions(|e| {
-                found |= e.exists(|e| Ok(is_timed(e)))?;
-                Ok(if found { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
+                uses_time |= e.exists(|e| Ok(is_timed(e)))?;
+                Ok(if uses_time { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
             })
         });
         walk.map_err(|e| query_error(&e))?;
-        Ok(found)
+        Ok(uses_time)
     }
 
     /// Returns the `sql_type` of a result column that passes on stored values. Once the schema is
@@ -267,55 +267,55 @@ impl Planned {
 
     /// Returns whether a result column is computed from timestamps that stand for dates.
     pub fn has_dates(&self, column: &str) -> bool {
-        let found = self.plan.schema().fields().find(column);
-        found.is_some_and(|(at, _)| lakewright_sql::declared::dates::in_column(self.plan(), at))
+        let field = self.plan.schema().fields().find(column);
+        field.is_some_and(|(at, _)| lakewright_sql::declared::dates::in_column(self.plan(), at))
     }
 
     /// Returns whether some of those timestamps are instants.
     pub fn has_mixed_midnights(&self, column: &str) -> bool {
-        let found = self.plan.schema().fields().find(column);
-        found.is_some_and(|(at, _)| lakewright_sql::declared::dates::is_mixed(self.plan(), at))
+        let field = self.plan.schema().fields().find(column);
+        field.is_some_and(|(at, _)| lakewright_sql::declared::dates::is_mixed(self.plan(), at))
     }
 
     /// Returns whether the query reads no tables.
     pub fn reads_nothing(&self) -> Result<bool, Error> {
-        let mut found = false;
+        let mut has_source = false;
         let walk = self.plan.apply_with_subqueries(|node| {
-            found |= node.inputs().is_empty()
+            has_source |= node.inputs().is_empty()
                 && !matches!(node, LogicalPlan::EmptyRelation(_) | LogicalPlan::Values(_));
-            Ok(if found { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
+            Ok(if has_source { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
         });
         walk.map_err(|e| query_error(&e))?;
-        Ok(!found)
+        Ok(!has_source)
     }
 
     /// Returns the parameters in order, with their inferred types.
     pub fn parameters(&self) -> Result<Vec<(String, Option<DataType>)>, Error> {
         let plan = self.deferred().unwrap_or(self.plan());
-        let mut found = plan.get_parameter_types().map_err(|e| query_error(&e))?;
+        let mut types = plan.get_parameter_types().map_err(|e| query_error(&e))?;
         for (name, of) in table::parameters(&self.plan).map_err(|e| query_error(&e))? {
-            found.entry(name).or_insert(of);
+            types.entry(name).or_insert(of);
         }
-        let mut found: Vec<_> = found.into_iter().collect();
-        found.sort_by_key(|(name, _)| {
+        let mut parameters: Vec<_> = types.into_iter().collect();
+        parameters.sort_by_key(|(name, _)| {
             name.trim_start_matches('$').parse::<u32>().unwrap_or(u32::MAX)
         });
-        Ok(found)
+        Ok(parameters)
     }
 
     /// Returns the parameters that have a type in any of their occurrences, with `None` if these
     /// disagree. In [`Self::parameters`], an untyped occurrence hides the earlier ones.
     pub fn typed_parameters(&self) -> Result<Vec<(String, Option<Field>)>, Error> {
         let searched = table::parameters(&self.plan).map_err(|e| query_error(&e))?;
-        let mut found: HashMap<String, Option<DataType>> =
+        let mut types: HashMap<String, Option<DataType>> =
             searched.into_iter().filter(|(_, of)| of.is_some()).collect();
         let walk = self.deferred().unwrap_or(self.plan()).apply_with_subqueries(|node| {
             node.apply_expressions(|expr| {
                 expr.apply(|part| {
                     if let Expr::Placeholder(Placeholder { id, field: Some(field) }) = part {
                         let of = field.data_type();
-                        let known = found.entry(id.clone()).or_insert_with(|| Some(of.clone()));
-                        known.take_if(|known| *known != *of);
+                        let recorded_type = types.entry(id.clone()).or_insert_with(|| Some(of.clone()));
+                        recorded_type.take_if(|recorded_type| *recorded_type != *of);
                     }
                     Ok(TreeNodeRecursion::Continue)
                 })
@@ -328,19 +328,19 @@ impl Planned {
         for (name, field) in &typed {
             let of = field.data_type().clone();
             let of = if of.is_integer() && !is_postgres { DataType::Int64 } else { of };
-            let known = found.entry(name.clone()).or_insert_with(|| Some(of.clone()));
-            if known.as_ref().is_some_and(|k| k.is_null() || is_postgres && k.is_numeric()) {
-                *known = Some(of);
+            let recorded_type = types.entry(name.clone()).or_insert_with(|| Some(of.clone()));
+            if recorded_type.as_ref().is_some_and(|k| k.is_null() || is_postgres && k.is_numeric()) {
+                *recorded_type = Some(of);
             }
         }
-        let described = found.into_iter().map(|(name, of)| {
+        let described = types.into_iter().map(|(name, of)| {
             let field = of.map(|of| match typed.get(&name) {
                 // Only the typing pass knows the types that Arrow lacks, such as `uuid` and `oid`.
-                Some(own) if is_postgres && of.is_string() && own.data_type().is_string() => {
-                    own.clone()
+                Some(typed_field) if is_postgres && of.is_string() && typed_field.data_type().is_string() => {
+                    typed_field.clone()
                 }
-                Some(own) if is_postgres && of.is_integer() && *own.data_type() == of => {
-                    own.clone()
+                Some(typed_field) if is_postgres && of.is_integer() && *typed_field.data_type() == of => {
+                    typed_field.clone()
                 }
                 _ => Field::new(&name, of, true),
             });
@@ -419,9 +419,9 @@ impl Planned {
         }
         // Search arguments do not affect optimization, so reuse the optimized plan.
         let filled = new(plan);
-        if let Some(known) = self.optimized.get() {
-            let plan = table::bind(known.plan.clone(), &values).map_err(failed)?;
-            filled.optimized.get_or_init(|| Opaque::new(Typed { plan, ..Typed::clone(known) }));
+        if let Some(cached) = self.optimized.get() {
+            let plan = table::bind(cached.plan.clone(), &values).map_err(failed)?;
+            filled.optimized.get_or_init(|| Opaque::new(Typed { plan, ..Typed::clone(cached) }));
         }
         Ok(filled)
     }

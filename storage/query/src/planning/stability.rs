@@ -39,7 +39,7 @@ pub(crate) fn is_series(scan: &TableScan) -> bool {
 /// Returns the name of a function such as `now()`. Fails on volatile functions, with which no two
 /// builds are equal.
 pub(crate) fn unstable_function(plan: &LogicalPlan) -> DfResult<Option<String>> {
-    let mut found = None;
+    let mut function_name = None;
     let mut visit = |expr: &Expr| {
         if is_daily(expr) {
             return Ok(TreeNodeRecursion::Jump);
@@ -47,7 +47,7 @@ pub(crate) fn unstable_function(plan: &LogicalPlan) -> DfResult<Option<String>> 
         if let Expr::ScalarFunction(call) = expr {
             match call.func.signature().volatility {
                 Volatility::Immutable => {}
-                Volatility::Stable => found = Some(call.name().to_owned()),
+                Volatility::Stable => function_name = Some(call.name().to_owned()),
                 Volatility::Volatile => {
                     return plan_err!("{}() returns a different value in each build", call.name());
                 }
@@ -56,7 +56,7 @@ pub(crate) fn unstable_function(plan: &LogicalPlan) -> DfResult<Option<String>> 
         Ok(TreeNodeRecursion::Continue)
     };
     plan.apply_with_subqueries(|node| node.apply_expressions(|expr| expr.apply(&mut visit)))?;
-    Ok(found)
+    Ok(function_name)
 }
 
 /// Returns whether an expression depends only on the current UTC date.

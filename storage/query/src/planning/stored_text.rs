@@ -32,9 +32,9 @@ pub(crate) fn upgraded<'a>(
         let pack = scope.overlay.pack.as_deref();
         // The built-in pack of an earlier release stays pinned until it can be replaced, and
         // earlier builds keep the version that made them.
-        let may_be_old = pack.is_some_and(|own| {
-            let is_pinned = packs.iter().any(|pinned| pinned.pack.hash() == own.pack.hash());
-            !own.is_builtin(builtin) && (own.has_builtin_name(builtin) || !is_pinned)
+        let may_be_old = pack.is_some_and(|loaded| {
+            let is_pinned = packs.iter().any(|pinned| pinned.pack.hash() == loaded.pack.hash());
+            !loaded.is_builtin(builtin) && (loaded.has_builtin_name(builtin) || !is_pinned)
         });
         let upgrade = scope.options.upgrade.filter(|_| may_be_old || !scope.is_migrated);
         let Some(upgrade) = upgrade else { return Ok(None) };
@@ -61,9 +61,9 @@ pub(crate) fn verbatim(planner: &Planner) -> Box<PlanText> {
     let options = QueryOptions { upgrade: None, ..planner.scope.options.as_ref().clone() };
     planner.scope.options = Arc::new(options);
     Box::new(move |sql: String| {
-        let own = planner.clone();
+        let task_planner = planner.clone();
         let caller = planner.clone();
-        let work = async move { own.logical_plan(&sql).await }.boxed();
+        let work = async move { task_planner.logical_plan(&sql).await }.boxed();
         async move { caller.run_on_query_pool(work).await }.boxed()
     })
 }

@@ -58,9 +58,9 @@ pub(crate) async fn with_views(
     }
     let mut providers = Providers::new();
     for named in planner.state.resolve_table_references(statement).map_err(|e| query_error(&e))? {
-        if let Some(found) = view_provider(planner, &views, named.schema(), named.table()).await? {
+        if let Some(provider) = view_provider(planner, &views, named.schema(), named.table()).await? {
             let schema = named.schema().unwrap_or(SEARCH_PATH).to_owned();
-            providers.entry(schema).or_default().insert(named.table().to_owned(), found);
+            providers.entry(schema).or_default().insert(named.table().to_owned(), provider);
         }
     }
     if providers.is_empty() {
@@ -80,8 +80,8 @@ async fn view_provider(
     schema: Option<&str>,
     name: &str,
 ) -> Result<Option<Provider>, Error> {
-    let own = &planner.scope.views;
-    if let Some(rows) = own.inserted.as_ref().filter(|_| name == INSERTED) {
+    let view_state = &planner.scope.views;
+    if let Some(rows) = view_state.inserted.as_ref().filter(|_| name == INSERTED) {
         return Ok(Some(rows.provider()));
     }
     let is_gold = schema.is_none_or(|schema| schema == "gold");
@@ -90,7 +90,7 @@ async fn view_provider(
             return Ok(Some(row));
         }
         // The table of a dropped view exists until the commit.
-        let is_dropped = own.unsaved.as_ref().is_some_and(|new| !new.all.contains_key(name))
+        let is_dropped = view_state.unsaved.as_ref().is_some_and(|new| !new.all.contains_key(name))
             && Views::of(&planner.scope.packs()?).all.contains_key(name)
             && (schema.is_some() || planner.scope.layer_of(name, None)? == Some(Layer::Gold));
         return match is_gold && is_dropped {
@@ -101,11 +101,11 @@ async fn view_provider(
     };
     // A build reads materialized views at the versions of its round.
     let is_current = view.is_table() || !planner.scope.overlay.is_in_mart();
-    if !own.is_checking && is_current && view.is_stored() && view.is_model() {
+    if !view_state.is_checking && is_current && view.is_stored() && view.is_model() {
         require_in_snapshot(&planner.scope, &key)?;
     }
     match (view.as_ref(), view.rows()) {
-        _ if own.is_checking && view.stores_rows() => {
+        _ if view_state.is_checking && view.stores_rows() => {
             stand_in(&planner.scope, &key, &view).map(Some)
         }
         (SavedRelation::Table(table), Some(rows)) => {
@@ -115,7 +115,7 @@ async fn view_provider(
             require_readable(views, &key, &planner.scope.hidden)?;
             expand_view(planner, &key, query).await.map(Some).map_err(|e| within(&key, &e))
         }
-        _ if is_gold && key == name && !own.shows_ctid => Ok(None),
+        _ if is_gold && key == name && !view_state.shows_ctid => Ok(None),
         _ => {
             let Some(gold) = TenantCatalog(planner.scope.clone()).schema("gold") else {
                 return Ok(None);
@@ -146,8 +146,8 @@ pub(crate) fn hidden_in_view(
 ) -> Result<Option<Vec<String>>, Error> {
     let parts: Vec<_> = name.0.iter().filter_map(|part| part.as_ident()).map(normalized).collect();
     let Some((name, qualifiers)) = parts.split_last() else { return Ok(None) };
-    let found = scope.view_named(qualifiers.last().map(String::as_str), name)?;
-    let Some((key, view)) = found else { return Ok(None) };
+    let saved = scope.view_named(qualifiers.last().map(String::as_str), name)?;
+    let Some((key, view)) = saved else { return Ok(None) };
     let extra = extra.filter(|extra| view.position(extra).is_some());
     // The rows that a statement returns store their addresses.
     let address = view.columns.last().map(|(name, _)| name.as_str()).filter(|n| *n == ADDRESS);
@@ -163,9 +163,9 @@ async fn expand_view(
     let inner = inside_view(&planner.scope, name)?;
     let plan = inner.logical_plan(&view.sql).await?;
     check_size(&plan)?;
-    let column = |(at, (own, name)): (usize, (&String, &String))| {
+    let column = |(at, (query_name, name)): (usize, (&String, &String))| {
         let column = Expr::Column(Column::from(plan.schema().qualified_field(at)));
-        if own == name { column } else { column.alias(name) }
+        if query_name == name { column } else { column.alias(name) }
     };
     let columns = positions(view, plan.schema())?.into_iter().zip(view.names()).map(column);
     let columns: Vec<Expr> = columns.collect();
@@ -262,24 +262,24 @@ pub(crate) fn require_readable(views: &Views, name: &str, hidden: &[&str]) -> Re
 /// Finds a view's columns in its query's output, which grows with the tables behind a `*`.
 pub(crate) fn positions(view: &SavedView, output: &DFSchema) -> Result<Vec<usize>, Error> {
     let fields = output.fields();
-    if fields.iter().map(|f| f.name()).eq(view.names().map(|(own, _)| own)) {
+    if fields.iter().map(|f| f.name()).eq(view.names().map(|(query_name, _)| query_name)) {
         return Ok((0..fields.len()).collect());
     }
     let has_same_width = view.names().count() == fields.len();
-    let position = |(place, (own, _)): (usize, (&String, &String))| {
-        let mut same = (0..fields.len()).filter(|at| fields[*at].name() == own);
+    let position = |(place, (query_name, _)): (usize, (&String, &String))| {
+        let mut same = (0..fields.len()).filter(|at| fields[*at].name() == query_name);
         match (same.next(), same.next()) {
             (Some(at), None) => Ok(at),
             // The name of an expression shows how it was rewritten, which varies by release.
             (None, _)
                 if has_same_width
-                    && own.contains(['(', '['])
+                    && query_name.contains(['(', '['])
                     && output.qualified_field(place).0.is_none() =>
             {
                 Ok(place)
             }
-            (None, _) => Err(invalid(format!("its query no longer returns column {own}"))),
-            _ => Err(invalid(format!("its query now returns column {own} more than once"))),
+            (None, _) => Err(invalid(format!("its query no longer returns column {query_name}"))),
+            _ => Err(invalid(format!("its query now returns column {query_name} more than once"))),
         }
     };
     view.names().enumerate().map(position).collect()

@@ -41,9 +41,9 @@ impl Stored {
     /// Returns whether the files were built with the current definition.
     fn fits(&self) -> bool {
         let Some(definition) = &self.definition else { return true };
-        let own =
+        let fingerprints =
             [Some(definition.fingerprint()), definition.model.as_ref().map(Model::fingerprint)];
-        let fits = |file| own.iter().flatten().any(|own| version_of(file).starts_with(own));
+        let fits = |file| fingerprints.iter().flatten().any(|fingerprint| version_of(file).starts_with(fingerprint));
         self.files.is_empty() || self.files.iter().any(fits)
     }
 }
@@ -130,7 +130,7 @@ impl Scope {
             return Ok(open);
         }
         let packs = self.packs()?;
-        let defined = packs.iter().flat_map(|own| own.pack.search()).find(|own| own.name == name);
+        let defined = packs.iter().flat_map(|loaded| loaded.pack.search()).find(|index| index.name == name);
         if let Some(index) = defined.filter(|index| index.layer == Layer::Gold) {
             let why = match self.is_granted(index.layer, &index.table) {
                 true => self.indexed_rows(index).err().map(|e| e.message),
@@ -140,12 +140,12 @@ impl Scope {
             let message = format!("search index {name:?} is not built yet; {why}");
             return Err(Error::new(ErrorCode::NotFound, message));
         }
-        let known = match self.search_indexes()?.as_slice() {
+        let hint = match self.search_indexes()?.as_slice() {
             [] => "no indexes are available".to_owned(),
-            known => format!("available indexes: {}", known.join(", ")),
+            names => format!("available indexes: {}", names.join(", ")),
         };
         let message = format!(
-            "search index {name:?} does not exist or is not built yet ({known}); define \
+            "search index {name:?} does not exist or is not built yet ({hint}); define \
              indexes in a pack's platinum.yaml"
         );
         Err(Error::new(ErrorCode::NotFound, message))

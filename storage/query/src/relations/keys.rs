@@ -79,8 +79,8 @@ impl KeyCache {
     /// reports its errors.
     pub(crate) fn pack(&self, catalog: &Catalog, hash: &str) -> Result<Option<Arc<LoadedPack>>> {
         let hash = hash.to_owned();
-        if let Some(known) = self.packs.get(&hash) {
-            return Ok(known);
+        if let Some(cached) = self.packs.get(&hash) {
+            return Ok(cached);
         }
         let Some(record) = catalog.view().get::<Packs>(&hash)? else { return Ok(None) };
         Ok(self.parse(hash, record.files.into_iter().map(|f| (f.path, f.content)).collect()))
@@ -100,15 +100,15 @@ impl KeyCache {
 
     fn read_pinned(&self, catalog: &Catalog, tenant: TenantId) -> Result<Arc<[Arc<LoadedPack>]>> {
         let slot = format!("views of {tenant}");
-        let mut own = self.packs.get(&slot).flatten();
-        let known = Views::of(own.as_slice());
+        let mut cached_pack = self.packs.get(&slot).flatten();
+        let cached_views = Views::of(cached_pack.as_slice());
         // The pins and the records must be of one catalog version.
         let view = catalog.view();
         let pins = view.scan::<PackPins>(&tenant)?;
         let versions = view.get::<TableRecordVersions>(&tenant)?;
-        let is_known = pins.iter().any(|(_, hash)| known.hash.as_ref() == Some(hash))
-            && known.records.as_ref().map(|records| records.versions) == versions;
-        own.take_if(|_| !is_known);
+        let is_known = pins.iter().any(|(_, hash)| cached_views.hash.as_ref() == Some(hash))
+            && cached_views.records.as_ref().map(|records| records.versions) == versions;
+        cached_pack.take_if(|_| !is_known);
         let versions = versions.filter(|_| !is_known);
         let stored = versions.map(|_| view.scan::<TableRecords>(&tenant)).transpose()?;
         drop(view);
@@ -117,15 +117,15 @@ impl KeyCache {
         if let Some(pack) = packs.iter_mut().find(|loaded| loaded.pack.name() == VIEWS) {
             if let Some((versions, stored)) = versions.zip(stored) {
                 let stored = stored.into_iter().map(|(_, record)| record);
-                let records = Records::parse(versions, stored, known.records.as_deref())?;
+                let records = Records::parse(versions, stored, cached_views.records.as_deref())?;
                 let files: usize = pack.files.iter().map(|(_, content)| content.len()).sum();
                 let bytes = files + records.bytes;
                 let views = Views::of(std::slice::from_ref(pack)).with_records(records);
-                own = Some(views.attached_to(pack));
-                self.packs.force_put(slot, own.clone(), bytes);
+                cached_pack = Some(views.attached_to(pack));
+                self.packs.force_put(slot, cached_pack.clone(), bytes);
             }
-            if let Some(own) = own {
-                *pack = own;
+            if let Some(cached_pack) = cached_pack {
+                *pack = cached_pack;
             }
         }
         Ok(packs.into())
@@ -158,8 +158,8 @@ impl KeyCache {
         tenant: TenantId,
         table: &str,
     ) -> Result<Vec<String>> {
-        let found = catalog.view().table_by_name(tenant, Layer::Silver, table)?;
-        let Some(hash) = found.and_then(|t| t.pack) else { return Ok(Vec::new()) };
+        let silver_table = catalog.view().table_by_name(tenant, Layer::Silver, table)?;
+        let Some(hash) = silver_table.and_then(|t| t.pack) else { return Ok(Vec::new()) };
         Ok(self.of(catalog, &hash)?.primary.get(table).cloned().unwrap_or_default())
     }
 
@@ -209,8 +209,8 @@ impl KeyCache {
         tenant: TenantId,
         table: &str,
     ) -> Result<TableTraits> {
-        let found = catalog.view().table_by_name(tenant, Layer::Silver, table)?;
-        let Some(hash) = found.and_then(|t| t.pack) else { return Ok(TableTraits::default()) };
+        let silver_table = catalog.view().table_by_name(tenant, Layer::Silver, table)?;
+        let Some(hash) = silver_table.and_then(|t| t.pack) else { return Ok(TableTraits::default()) };
         Ok(self.of(catalog, &hash)?.traits.get(table).cloned().unwrap_or_default())
     }
 

@@ -303,9 +303,9 @@ impl Resources {
             let is_migrated = record.is_migrated();
             Ok::<_, Error>(Some((record.slug, oldest, is_migrated)))
         };
-        let known = self.known.get(self.catalog.store(), tenant, read)?;
+        let cached = self.known.get(self.catalog.store(), tenant, read)?;
         let (slug, oldest, is_migrated) =
-            known.ok_or_else(|| Error::new(ErrorCode::NotFound, "the tenant does not exist"))?;
+            cached.ok_or_else(|| Error::new(ErrorCode::NotFound, "the tenant does not exist"))?;
         // Read last, so that the current version is never older than the oldest readable one.
         let current = self.version()?;
         let version = version.unwrap_or(current);
@@ -324,7 +324,7 @@ impl Resources {
             return Err(Error::new(ErrorCode::Unmet, message));
         }
         // A table can commit with its rules, so these must not be older than the version.
-        let mut rights = rights.map(|own| self.renewed(tenant, own)).transpose()?;
+        let mut rights = rights.map(|rights| self.renewed(tenant, rights)).transpose()?;
         let overlay = Overlay::new(now_us, partitions, overrides.is_some());
         // Definitions can too, so they are read between two equal readings of the rules.
         while let Some(before) = rights.clone() {

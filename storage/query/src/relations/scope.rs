@@ -117,30 +117,30 @@ impl Scope {
             }
             _ => {}
         }
-        let found = self.catalog.view().table_by_name(
+        let stored = self.catalog.view().table_by_name(
             self.tenant,
             layer,
             marts::days::base(layer, name),
         )?;
-        if found.is_none() && closed_rows::is(layer, name) {
+        if stored.is_none() && closed_rows::is(layer, name) {
             return closed_rows::record(self.tenant).map(Some);
         }
-        if let Some(table) = found.as_ref().filter(|table| table.name != name)
+        if let Some(table) = stored.as_ref().filter(|table| table.name != name)
             && !days::has_days(&self.catalog.view(), table)?
         {
             return Ok(None);
         }
-        let found = found.filter(|table| !self.is_renamed(table));
-        let found = found.map(|table| self.catalog.view().committed_table(table)).transpose()?;
-        let staged = found.as_ref().and_then(|table| self.overlay.staged(table));
-        let found = staged.map(|staged| staged.table.clone()).or(found);
-        Ok(found.map(|table| Table { name: name.to_owned(), ..table }))
+        let stored = stored.filter(|table| !self.is_renamed(table));
+        let committed = stored.map(|table| self.catalog.view().committed_table(table)).transpose()?;
+        let staged = committed.as_ref().and_then(|table| self.overlay.staged(table));
+        let visible = staged.map(|staged| staged.table.clone()).or(committed);
+        Ok(visible.map(|table| Table { name: name.to_owned(), ..table }))
     }
 
     /// Returns the schema, among `layers`, in which a name resolves.
     pub(crate) fn locate(&self, layers: &[Layer], name: &str) -> Result<Option<Layer>> {
-        if let Some(own) = self.own_layer(name)?.filter(|own| layers.contains(own)) {
-            return Ok(Some(own));
+        if let Some(pack_layer) = self.own_layer(name)?.filter(|layer| layers.contains(layer)) {
+            return Ok(Some(pack_layer));
         }
         let is_defined =
             |layer| self.definition(layer, marts::days::base(layer, name)).map(|d| d.is_some());
@@ -289,10 +289,10 @@ impl Scope {
         // An override can have the same record as the stored table.
         let is_committed =
             self.overlay.staged(&table).is_none() && self.overrides(layer, name).is_none();
-        if let Some(known) =
+        if let Some(cached) =
             self.snapshots.get(&table, version).filter(|_| is_committed && !is_days)
         {
-            return Ok(Some(known));
+            return Ok(Some(cached));
         }
         let scope = self.clone();
         let snapshot = in_catalog(move || scope.snapshot(layer, &base, version)).await?;

@@ -128,7 +128,7 @@ impl QuerySession {
         after: Option<&'a Self>,
         states: [AccessState<'a>; 2],
     ) -> BoxFuture<'a, Result<Vec<String>, Error>> {
-        effects::configuration_effects(&self.planner, after.map(|own| &own.planner), states)
+        effects::configuration_effects(&self.planner, after.map(|session| &session.planner), states)
     }
 
     /// Describes the masks that the tables keep although a new version of their pack lacks them.

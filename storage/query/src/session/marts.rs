@@ -16,7 +16,7 @@ use crate::relations::marts::{LoadedPack, MartShape, Replay};
 use crate::session::QuerySession;
 use crate::statements::coupling::{self, Coupling};
 use crate::statements::keyed::KeyedQuery;
-use crate::statements::trace::found::TracedRows;
+use crate::statements::trace::collected::TracedRows;
 use crate::statements::trace::{self, sources};
 use crate::statements::typed_uses;
 

@@ -35,22 +35,22 @@ struct Walk {
 
 impl Walk {
     fn plan(&mut self, plan: &LogicalPlan, is_joined: bool) -> Result<()> {
-        let own = &mut self.coupling;
-        own.is_volatile |= plan.expressions().iter().any(|expr| expr.is_volatile());
+        let coupling = &mut self.coupling;
+        coupling.is_volatile |= plan.expressions().iter().any(|expr| expr.is_volatile());
         plan.apply_subqueries(|_| {
-            own.is_entangled = true;
+            coupling.is_entangled = true;
             Ok(TreeNodeRecursion::Stop)
         })?;
         match plan {
             LogicalPlan::Window(_)
             | LogicalPlan::Limit(_)
             | LogicalPlan::Distinct(Distinct::On(_))
-            | LogicalPlan::RecursiveQuery(_) => own.is_entangled = true,
+            | LogicalPlan::RecursiveQuery(_) => coupling.is_entangled = true,
             LogicalPlan::Aggregate(_) => {
-                own.combines_rows = true;
-                own.is_entangled |= is_joined;
+                coupling.combines_rows = true;
+                coupling.is_entangled |= is_joined;
             }
-            LogicalPlan::Join(join) => own.combines_rows |= join.join_type != JoinType::Inner,
+            LogicalPlan::Join(join) => coupling.combines_rows |= join.join_type != JoinType::Inner,
             LogicalPlan::TableScan(scan) => {
                 let provider = source_as_provider(&scan.source).ok();
                 let provider = provider.as_ref().map(|p| p.as_ref() as &dyn Any);

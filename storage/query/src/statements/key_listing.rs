@@ -62,9 +62,9 @@ pub(crate) fn primary_keys(scope: &Scope, table: &str) -> Result<Vec<KeyListing>
         if view.address(key).1 != table || !scope.is_granted(Layer::Gold, key) {
             continue;
         }
-        for own in views.constraints_of(key).named {
-            if let ConstraintKind::Primary(columns) = own.kind {
-                keys.push(in_saved(key, view, own.name, columns));
+        for constraint in views.constraints_of(key).named {
+            if let ConstraintKind::Primary(columns) = constraint.kind {
+                keys.push(in_saved(key, view, constraint.name, columns));
             }
         }
     }
@@ -76,31 +76,31 @@ pub(crate) fn primary_keys(scope: &Scope, table: &str) -> Result<Vec<KeyListing>
 pub(crate) fn references(scope: &Scope) -> Result<Vec<ReferenceListing>, Error> {
     let views = scope.saved_views()?;
     let mut all = Vec::new();
-    for own in scope.foreign_keys()? {
+    for foreign_key in scope.foreign_keys()? {
         all.push(ReferenceListing {
             from: in_silver(
-                &own.table,
-                format!("{}_{}_fkey", own.table, own.column),
-                vec![own.column],
+                &foreign_key.table,
+                format!("{}_{}_fkey", foreign_key.table, foreign_key.column),
+                vec![foreign_key.column],
             ),
-            to: in_silver(&own.to_table, format!("{}_pkey", own.to_table), vec![own.to_column]),
+            to: in_silver(&foreign_key.to_table, format!("{}_pkey", foreign_key.to_table), vec![foreign_key.to_column]),
             update_rule: rule(ReferentialAction::NoAction),
             delete_rule: rule(ReferentialAction::NoAction),
         });
     }
     for (key, view) in views.all.iter().filter(|(key, _)| scope.is_granted(Layer::Gold, key)) {
-        for own in views.constraints_of(key).named {
-            let ConstraintKind::Foreign(foreign) = own.kind else { continue };
+        for constraint in views.constraints_of(key).named {
+            let ConstraintKind::Foreign(foreign) = constraint.kind else { continue };
             let parent = views.all.get(&foreign.parent);
             let Some(parent) = parent.filter(|_| scope.is_granted(Layer::Gold, &foreign.parent))
             else {
                 continue;
             };
             all.push(ReferenceListing {
-                from: in_saved(key, view, own.name, foreign.columns),
+                from: in_saved(key, view, constraint.name, foreign.columns),
                 to: in_saved(&foreign.parent, parent, foreign.target, foreign.referenced),
-                update_rule: rule(own.options.on_update),
-                delete_rule: rule(own.options.on_delete),
+                update_rule: rule(constraint.options.on_update),
+                delete_rule: rule(constraint.options.on_delete),
             });
         }
     }

@@ -64,8 +64,8 @@ fn listing(scope: &Scope, relation: &Relation, with_columns: bool) -> Result<Tab
             _ => BTreeSet::new(),
         };
         for (field, described) in typed.fields().iter().zip(described.fields()) {
-            let own = field.as_ref().clone().with_nullable(!required.contains(field.name()));
-            fields.push(Arc::new(own.with_metadata(described.metadata().clone())));
+            let listed_field = field.as_ref().clone().with_nullable(!required.contains(field.name()));
+            fields.push(Arc::new(listed_field.with_metadata(described.metadata().clone())));
         }
     }
     let kind = match relation.schema.as_str() {

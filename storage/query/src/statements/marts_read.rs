@@ -44,16 +44,16 @@ pub(crate) async fn of_query(caller: &Planner, sql: &Sql) -> Result<Vec<(Layer, 
     }
     let planned = caller.with_empty_marts()?.plan_statement(sql).await?;
     let views = scope.saved_views()?;
-    let mut found = BTreeSet::new();
+    let mut marts = BTreeSet::new();
     for (layer, name) in catalog::tables_read(planned.plan())? {
         if layer == Layer::Silver {
             let awaited = scope.catalog.view().rebuilding(scope.tenant, &name)?;
-            found.extend(awaited.map(|table| (layer, table.name)));
+            marts.extend(awaited.map(|table| (layer, table.name)));
             continue;
         }
         let is_table = views.all.get(&name).is_some_and(|view| view.is_table());
         let mart = scope.definition(layer, days::base(layer, &name))?.filter(|_| !is_table);
-        found.extend(mart.map(|(_, mart)| (layer, mart.name.clone())));
+        marts.extend(mart.map(|(_, mart)| (layer, mart.name.clone())));
     }
-    Ok(Vec::from_iter(found))
+    Ok(Vec::from_iter(marts))
 }

@@ -34,7 +34,7 @@ pub fn is_padded(field: &Field) -> bool {
 }
 
 /// A column of a table or view.
-struct Found<'a> {
+struct SourceColumn<'a> {
     relation: (Layer, String),
     columns: SchemaRef,
     name: &'a str,
@@ -55,7 +55,7 @@ pub(crate) async fn schema_with_origins(
     let mut listed = HashMap::new();
     let mut fields: Vec<Field> = schema.fields().iter().map(|f| f.as_ref().clone()).collect();
     for (at, field) in fields.iter_mut().enumerate() {
-        let Some(Found { relation, columns, name }) = trace(plan, at, &views) else { continue };
+        let Some(SourceColumn { relation, columns, name }) = trace(plan, at, &views) else { continue };
         let layer = relation.0;
         let key = relation.1.as_str();
         let view = views.all.get(key).filter(|_| layer == Layer::Gold);
@@ -69,7 +69,7 @@ pub(crate) async fn schema_with_origins(
             field.metadata_mut().insert(PADDED.to_owned(), String::new());
         }
         let columns = match (listed.entry(oid), view) {
-            (Entry::Occupied(known), _) => known.into_mut(),
+            (Entry::Occupied(cached), _) => cached.into_mut(),
             (Entry::Vacant(new), Some(view)) => {
                 new.insert(visible(&planner.scope, None, &view.schema())?)
             }
@@ -84,13 +84,13 @@ pub(crate) async fn schema_with_origins(
     Ok(Arc::new(Schema::new(fields)))
 }
 
-fn trace<'a>(mut plan: &'a LogicalPlan, mut at: usize, views: &Views) -> Option<Found<'a>> {
+fn trace<'a>(mut plan: &'a LogicalPlan, mut at: usize, views: &Views) -> Option<SourceColumn<'a>> {
     loop {
         let fields = plan.schema().fields();
         let name = fields.get(at)?.name().as_str();
         match plan {
             LogicalPlan::TableScan(scan) => {
-                return Some(Found {
+                return Some(SourceColumn {
                     relation: table_of(scan)?,
                     columns: scan.source.schema(),
                     name,
@@ -102,7 +102,7 @@ fn trace<'a>(mut plan: &'a LogicalPlan, mut at: usize, views: &Views) -> Option<
                 let names = fields.iter().map(|field| field.name());
                 if views.all.get(key).is_some_and(|v| v.columns.iter().map(|c| &c.0).eq(names)) {
                     let columns = Arc::clone(node.schema.inner());
-                    return Some(Found { relation: (Layer::Gold, key.to_owned()), columns, name });
+                    return Some(SourceColumn { relation: (Layer::Gold, key.to_owned()), columns, name });
                 }
             }
             _ => {}

@@ -258,8 +258,8 @@ impl<'a> Syntax<'a, '_> {
     }
 
     pub fn expected(&self, what: &str) -> Error {
-        let found = if self.is_at_end() { "its end".to_owned() } else { self.peek(0).to_string() };
-        invalid(format!("the statement cannot be parsed: expected {what}, found {found}"))
+        let actual = if self.is_at_end() { "its end".to_owned() } else { self.peek(0).to_string() };
+        invalid(format!("the statement cannot be parsed: expected {what}, found {actual}"))
             .because(reasons::SYNTAX, &[])
     }
 }
@@ -282,7 +282,7 @@ impl ViewName {
         match self.0.as_slice() {
             [name] => Ok((None, name.as_str())),
             [schema, name] => Ok((Some(schema.as_str()), name.as_str())),
-            [own, schema, name] if own == catalog => Ok((Some(schema.as_str()), name.as_str())),
+            [database, schema, name] if database == catalog => Ok((Some(schema.as_str()), name.as_str())),
             parts => Err(invalid(format!("{} is not in database {catalog}", parts.join(".")))),
         }
     }
@@ -292,7 +292,7 @@ impl ViewName {
         match self.0.as_slice() {
             [name] => Ok(name),
             [schema, name] if schema == "gold" => Ok(name),
-            [own, schema, name] if own == catalog && schema == "gold" => Ok(name),
+            [database, schema, name] if database == catalog && schema == "gold" => Ok(name),
             parts => Err(invalid(format!(
                 "views belong to schema {catalog}.gold, so {} cannot be one",
                 parts.join(".")

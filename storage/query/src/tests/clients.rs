@@ -97,12 +97,12 @@ async fn every_metadata_table_can_be_read() {
 #[tokio::test]
 async fn metadata_lists_system_columns_last() {
     let (lake, t, _) = acme().await;
-    let own = ["id", "title", "_version", "_partition_at", "_extra"];
+    let expected = ["id", "title", "_version", "_partition_at", "_extra"];
     let names = |rows: Vec<Vec<String>>| rows.into_iter().flatten().collect::<Vec<_>>();
     let sql = "SELECT COLUMN_NAME FROM INFORMATION_SCHEMA.COLUMNS WHERE TABLE_NAME = 'opportunity' ORDER BY ORDINAL_POSITION";
-    assert_eq!(names(texts(&lake, &t, sql).await), own);
+    assert_eq!(names(texts(&lake, &t, sql).await), expected);
     let sql = "SELECT attname FROM pg_attribute WHERE attrelid = 'silver.opportunity'::regclass AND attnum > 0 AND NOT attisdropped ORDER BY attnum";
-    assert_eq!(names(texts(&lake, &t, sql).await), own);
+    assert_eq!(names(texts(&lake, &t, sql).await), expected);
     let sql = "SELECT data_type, udt_name, ordinal_position FROM \"INFORMATION_SCHEMA\".\"COLUMNS\" WHERE table_name = 'opportunity' AND column_name = 'id'";
     assert_eq!(texts(&lake, &t, sql).await, [["Int64", "int8", "1"]]);
     // `SELECT *` keeps the stored column order.

@@ -160,7 +160,7 @@ async fn answer(session: &QuerySession, sql: &str) -> Result<String, Error> {
 #[tokio::test]
 async fn three_nodes_return_the_rows_of_one() {
     let cluster = Cluster::new().await;
-    let one = cluster.session("never");
+    let single_node = cluster.session("never");
     let three = cluster.session("always");
     let mut wrong = Vec::new();
     for sql in QUERIES.iter().map(|sql| sql.replace("$t", "opportunity")) {
@@ -168,7 +168,7 @@ async fn three_nodes_return_the_rows_of_one() {
         let plan = answer(&three, &format!("EXPLAIN ANALYZE {sql}")).await;
         let plan = plan.unwrap_or_else(|e| e.to_string());
         if !plan.contains("runs on 3 nodes")
-            || answer(&three, &sql).await != answer(&one, &sql).await
+            || answer(&three, &sql).await != answer(&single_node, &sql).await
         {
             wrong.push(format!("{sql}\n{plan}"));
         }

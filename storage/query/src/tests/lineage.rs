@@ -30,9 +30,9 @@ async fn every_edge_is_shown_and_can_be_paged_through() {
         ("commit_seq < 0", 0),
         ("commit_seq IS NULL", 0),
     ] {
-        let found =
+        let counts =
             ints(&lake, &t, &format!("SELECT count(*) FROM system.lineage WHERE {filter}")).await;
-        assert_eq!(found, [expected], "{filter}");
+        assert_eq!(counts, [expected], "{filter}");
     }
     let mut before = i64::MAX;
     let mut paged = Vec::new();

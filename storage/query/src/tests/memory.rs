@@ -76,10 +76,10 @@ async fn calls_with_large_worst_case_estimates_are_split() {
 #[tokio::test]
 async fn a_sort_of_function_results_spills() {
     let (lake, t) = small(96 << 20).await;
-    let made =
+    let generated =
         "SELECT concat('catalog/', value, repeat('x', 100)) AS k FROM generate_series(1, 600000)";
     let sql = format!(
-        "SELECT count(DISTINCT n) FROM (SELECT row_number() OVER (ORDER BY k || '/' || upper(k)) AS n FROM ({made}))"
+        "SELECT count(DISTINCT n) FROM (SELECT row_number() OVER (ORDER BY k || '/' || upper(k)) AS n FROM ({generated}))"
     );
     assert_eq!(ints(&lake, &t, &sql).await, [600_000]);
 }
@@ -166,9 +166,9 @@ async fn sorts_finish_whatever_other_operators_hold() {
     let session = lake.engine.session(t.id, None).unwrap();
     let pool = Arc::clone(&session.planner.state.runtime_env().memory_pool);
     let other = MemoryConsumer::new("other").register(&pool);
-    for held in [0, MEMORY / 2, MEMORY] {
-        other.resize(held);
-        assert!(ints(&lake, &t, &sql).await.into_iter().eq(0..ROWS), "beside {held} bytes");
+    for reserved in [0, MEMORY / 2, MEMORY] {
+        other.resize(reserved);
+        assert!(ints(&lake, &t, &sql).await.into_iter().eq(0..ROWS), "beside {reserved} bytes");
     }
 }
 

@@ -83,8 +83,8 @@ impl Functions {
         } else if self.registry.udf(name).is_ok_and(|f| *f == *function) {
             Ok(Scalar::Registered(name.to_owned()))
         } else {
-            let found = unregistered(name).position(|known| *known == *function);
-            found.map_or_else(|| unknown(name), |at| Ok(Scalar::Unregistered(name.to_owned(), at)))
+            let position = unregistered(name).position(|listed| *listed == *function);
+            position.map_or_else(|| unknown(name), |at| Ok(Scalar::Unregistered(name.to_owned(), at)))
         }
     }
 
@@ -92,8 +92,8 @@ impl Functions {
         match encoded {
             Scalar::Registered(name) => self.registry.udf(&name),
             Scalar::Unregistered(name, at) => {
-                let found = unregistered(&name).nth(at);
-                found.map_or_else(|| unknown(&name), Ok)
+                let function = unregistered(&name).nth(at);
+                function.map_or_else(|| unknown(&name), Ok)
             }
             Scalar::Midnight(field) => Ok(Arc::new(midnight(decode_field(&field)?.data_type()))),
             Scalar::Broadcast(inner) => Ok(Arc::new(Broadcast(self.decode_scalar(*inner)?).into())),
@@ -140,7 +140,7 @@ impl Functions {
                 exclusion: call.exclusion,
                 result: encode_field(&call.result)?,
             })
-        } else if self.registry.udwf(function.name()).is_ok_and(|known| *known == *function) {
+        } else if self.registry.udwf(function.name()).is_ok_and(|registered| *registered == *function) {
             Ok(Window::Registered)
         } else {
             unknown(function.name())

@@ -37,15 +37,15 @@ fn positions(columns: &[ArrayRef], _: usize) -> DfResult<ArrayRef> {
     let Some(SqlType::Enum(labels)) = name.and_then(SqlType::parse) else {
         return internal_err!("enum_position requires an enum");
     };
-    let known: HashMap<&str, i64> = labels.iter().map(String::as_str).zip(0..).collect();
-    let position = |label: &str| match known.get(label) {
+    let positions: HashMap<&str, i64> = labels.iter().map(String::as_str).zip(0..).collect();
+    let position = |label: &str| match positions.get(label) {
         Some(at) => Ok(*at),
         None => exec_err!(
             "invalid input value for enum: {label:?}; cast the column to text for alphabetical order"
         ),
     };
-    let found = columns[0].as_string::<i32>().iter().map(|label| label.map(position).transpose());
-    Ok(Arc::new(found.collect::<DfResult<Int64Array>>()?))
+    let label_positions = columns[0].as_string::<i32>().iter().map(|label| label.map(position).transpose());
+    Ok(Arc::new(label_positions.collect::<DfResult<Int64Array>>()?))
 }
 
 fn enum_of(value: &Expr, inputs: &[&LogicalPlan]) -> Option<SqlType> {

@@ -80,7 +80,7 @@ pub(crate) fn is_named(plan: &LogicalPlan, at: usize, name: &str) -> bool {
         && all.into_iter().all(|source| match source {
             Source::Computed(value) => passes_on(value, &inputs, name),
             Source::Input(input, at) => {
-                inputs.get(input).is_some_and(|own| is_named(own, at, name))
+                inputs.get(input).is_some_and(|plan| is_named(plan, at, name))
             }
             Source::Unnested(_) => false,
         })
@@ -125,7 +125,7 @@ fn of_choice(values: Vec<&Expr>, inputs: &[&LogicalPlan]) -> Option<SqlType> {
     let mut types = others.into_iter().map(|value| of_value(value, inputs));
     let first = match types.next()?? {
         SqlType::Char(_) if !constants.is_empty() => SqlType::Char(ANY_LENGTH),
-        own @ SqlType::Char(_) => own,
+        char_type @ SqlType::Char(_) => char_type,
         // Any other constant makes the result text.
         SqlType::Enum(labels) => {
             let is_label =

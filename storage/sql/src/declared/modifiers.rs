@@ -30,8 +30,8 @@ fn common(mut all: impl Iterator<Item = Option<String>>) -> Option<String> {
     all.all(|other| other.as_ref() == Some(&first)).then_some(first)
 }
 
-fn of_decimal(own: &DataType) -> Option<String> {
-    match base_type(own) {
+fn of_decimal(data_type: &DataType) -> Option<String> {
+    match base_type(data_type) {
         // The planner's type for a plain `numeric`.
         DataType::Decimal128(38, 10) => None,
         DataType::Decimal128(precision, scale) => Some(format!("numeric({precision}, {scale})")),
@@ -50,7 +50,7 @@ fn of_value(value: &Expr, inputs: &[&LogicalPlan]) -> Option<String> {
         },
         Expr::Case(case) => {
             let results = case.when_then_expr.iter().map(|(_, then)| then);
-            common(results.chain([case.else_expr.as_ref()?]).map(|own| of_value(own, inputs)))
+            common(results.chain([case.else_expr.as_ref()?]).map(|branch| of_value(branch, inputs)))
         }
         Expr::ScalarFunction(call) => match call.name() {
             "bpchar" => Some(format!("char({})", call.args.get(1)?.as_literal()?)),

@@ -24,13 +24,13 @@ fn introduces(plan: &LogicalPlan) -> DfResult<bool> {
             types.any(|of| matches!(of, SqlType::Char(_) | SqlType::Enum(_) | SqlType::Uuid))
         );
     }
-    let mut found = false;
+    let mut has_bpchar = false;
     plan.apply_expressions(|expr| {
-        found |=
+        has_bpchar |=
             expr.exists(|e| Ok(matches!(e, Expr::ScalarFunction(f) if f.name() == "bpchar")))?;
         Ok(TreeNodeRecursion::Continue)
     })?;
-    Ok(found)
+    Ok(has_bpchar)
 }
 
 impl AnalyzerRule for DeclaredTypes {

@@ -79,17 +79,17 @@ impl VisitorMut for Calls {
         }
         let SetExpr::Select(select) = body else { return ControlFlow::Continue(()) };
         let names: Vec<Option<String>> = select.projection.iter().map(output_name).collect();
-        for (item, own) in select.projection.iter_mut().zip(&names) {
-            let (SelectItem::UnnamedExpr(call), Some(name)) = (&mut *item, own) else { continue };
+        for (item, call_name) in select.projection.iter_mut().zip(&names) {
+            let (SelectItem::UnnamedExpr(call), Some(name)) = (&mut *item, call_name) else { continue };
             let is_used = self.uses_all || self.used.contains(name);
             if !is_used
                 || function(call).is_none()
-                || names.iter().filter(|other| *other == own).count() > 1
+                || names.iter().filter(|other| *other == call_name).count() > 1
             {
                 continue;
             }
-            let is_name = |key: &Expr| matches!(key, Expr::Identifier(_)) && column(key) == *own;
-            let reads_name = contains(call, |e| column(e) == *own);
+            let is_name = |key: &Expr| matches!(key, Expr::Identifier(_)) && column(key) == *call_name;
+            let reads_name = contains(call, |e| column(e) == *call_name);
             let is_window = contains(call, |e| matches!(e, Expr::Function(f) if f.over.is_some()));
             // A wildcard may include a column of the same name.
             if names.contains(&None) && (reads_name || !is_window) {

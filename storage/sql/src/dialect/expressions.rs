@@ -36,7 +36,7 @@ pub(crate) fn rewrite_expressions(
 pub(super) fn negate_signed(expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
     match expr {
         Expr::Negative(value)
-            if value.get_type(schema).is_ok_and(|own| own.is_unsigned_integer()) =>
+            if value.get_type(schema).is_ok_and(|data_type| data_type.is_unsigned_integer()) =>
         {
             Transformed::yes(-cast(*value, DataType::Int64))
         }

@@ -132,7 +132,7 @@ impl Search {
         typed.peek().is_some()
             && typed.all(|e| {
                 self.expression(e, inputs) == Shape::Jsonb
-                    && e.get_type(&merge_schema(inputs)).is_ok_and(|own| own.is_string())
+                    && e.get_type(&merge_schema(inputs)).is_ok_and(|data_type| data_type.is_string())
             })
     }
 
@@ -168,9 +168,9 @@ impl Search {
             }
             Expr::ScalarSubquery(query) => {
                 // The rewrite can free a subquery, so its addresses must not be remembered.
-                let known = std::mem::take(&mut self.known);
+                let saved = std::mem::take(&mut self.known);
                 let shape = self.output(&query.subquery, 0);
-                self.known = known;
+                self.known = saved;
                 shape
             }
             Expr::Alias(e) => self.expression(&e.expr, inputs),
@@ -227,7 +227,7 @@ impl Search {
     }
 
     fn output(&mut self, plan: &LogicalPlan, at: usize) -> Shape {
-        let can_hold = |own: &DataType| own.is_string() || own.is_nested();
+        let can_hold = |data_type: &DataType| data_type.is_string() || data_type.is_nested();
         let Some(field) = plan.schema().fields().get(at).filter(|f| can_hold(f.data_type())) else {
             return Shape::Plain;
         };

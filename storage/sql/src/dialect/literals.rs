@@ -62,8 +62,8 @@ pub(crate) fn add_notes(statement: &mut Statement) {
     let _: ControlFlow<()> = visit_expressions(&*statement, |expr| {
         if let Some((bits, written)) = number(expr).and_then(|n| Some((fraction(n)?.to_bits(), n)))
         {
-            let known = spellings.entry(bits).or_insert_with(|| Some(written.to_owned()));
-            known.take_if(|known| known.as_str() != written);
+            let spelling = spellings.entry(bits).or_insert_with(|| Some(written.to_owned()));
+            spelling.take_if(|spelling| spelling.as_str() != written);
         }
         ControlFlow::Continue(())
     });

@@ -138,10 +138,10 @@ fn prefer_longer(pattern: &mut String, starts: &[usize]) {
         return;
     }
     let mut ordered: Vec<&str> = Vec::new();
-    for own in starts.iter().zip(ends).map(|(start, end)| &pattern[*start..end]) {
+    for alternative in starts.iter().zip(ends).map(|(start, end)| &pattern[*start..end]) {
         let at =
-            ordered.iter().position(|shorter| own.starts_with(*shorter)).unwrap_or(ordered.len());
-        ordered.insert(at, own);
+            ordered.iter().position(|shorter| alternative.starts_with(*shorter)).unwrap_or(ordered.len());
+        ordered.insert(at, alternative);
     }
     let ordered = ordered.join("|");
     pattern.replace_range(first.., &ordered);

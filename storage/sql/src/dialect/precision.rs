@@ -63,17 +63,17 @@ pub(super) fn align_times(left: &mut Expr, right: &mut Expr, schema: &DFSchema) 
 
 /// Widens a coarse timestamp that is moved by an interval, unless that is a constant of whole units.
 pub(super) fn keep_fraction(left: &mut Expr, right: &mut Expr, schema: &DFSchema) {
-    let is_span = |own: &DataType| matches!(own, DataType::Interval(_) | DataType::Duration(_));
+    let is_span = |data_type: &DataType| matches!(data_type, DataType::Interval(_) | DataType::Duration(_));
     // The right operand is typed first, because the left one can be a long chain.
     let Some(second) = right.get_type(schema).ok().filter(DataType::is_temporal) else { return };
     let Ok(first) = left.get_type(schema) else { return };
-    let (time, own, span) = match (is_span(&first), is_span(&second)) {
+    let (time, time_type, span) = match (is_span(&first), is_span(&second)) {
         (false, true) => (left, first, right),
         (true, false) => (right, second, left),
         _ => return,
     };
-    let Some(wide) = in_microseconds(&own) else { return };
-    let step = if unit(&own) == Some(TimeUnit::Second) { 1_000_000_000 } else { 1_000_000 };
+    let Some(wide) = in_microseconds(&time_type) else { return };
+    let step = if unit(&time_type) == Some(TimeUnit::Second) { 1_000_000_000 } else { 1_000_000 };
     if constant_nanoseconds(span).is_none_or(|length| length % step != 0) {
         *time = cast(std::mem::take(time), wide);
     }
@@ -96,8 +96,8 @@ fn align(values: Vec<&mut Expr>, schema: &DFSchema) -> bool {
     for value in &values {
         match value.get_type(schema) {
             // Stopping early avoids typing a chain of operators again at each of them.
-            Ok(own) if own.is_temporal() || own.is_null() || own.is_string() => types.push(own),
-            Ok(own) if unit(&own).is_some() => types.push(own),
+            Ok(data_type) if data_type.is_temporal() || data_type.is_null() || data_type.is_string() => types.push(data_type),
+            Ok(data_type) if unit(&data_type).is_some() => types.push(data_type),
             _ => return false,
         }
     }
@@ -107,8 +107,8 @@ fn align(values: Vec<&mut Expr>, schema: &DFSchema) -> bool {
 fn cast_coarse(values: Vec<&mut Expr>, types: &[DataType]) -> bool {
     let finest = types.iter().filter_map(unit).max();
     let mut changed = false;
-    for (value, own) in values.into_iter().zip(types) {
-        if let Some(wide) = wider(own, finest) {
+    for (value, data_type) in values.into_iter().zip(types) {
+        if let Some(wide) = wider(data_type, finest) {
             *value = cast(std::mem::take(value), wide);
             changed = true;
         }
@@ -129,9 +129,9 @@ pub(super) fn widen_inputs(plan: LogicalPlan) -> DfResult<Transformed<LogicalPla
 
 fn widen_union(plan: LogicalPlan) -> DfResult<Transformed<LogicalPlan>> {
     let LogicalPlan::Union(union) = &plan else { return Ok(Transformed::no(plan)) };
-    let wanted = |at: usize, own: &DataType| {
+    let wanted = |at: usize, data_type: &DataType| {
         let fields = union.inputs.iter().filter_map(|input| input.schema().fields().get(at));
-        wider(own, fields.filter_map(|field| unit(field.data_type())).max())
+        wider(data_type, fields.filter_map(|field| unit(field.data_type())).max())
     };
     let mut inputs = union.inputs.clone();
     let mut changed = false;
@@ -156,8 +156,8 @@ fn widen_union(plan: LogicalPlan) -> DfResult<Transformed<LogicalPlan>> {
     })
 }
 
-fn unit(own: &DataType) -> Option<TimeUnit> {
-    match own {
+fn unit(data_type: &DataType) -> Option<TimeUnit> {
+    match data_type {
         DataType::Timestamp(unit, _) | DataType::Time32(unit) | DataType::Time64(unit) => {
             Some(*unit)
         }

@@ -163,7 +163,7 @@ impl ExprPlanner for QuotedOperands {
         };
         match &e.op {
             Multiply | Divide
-                if e.right.get_type(schema).is_ok_and(|own| own.is_numeric())
+                if e.right.get_type(schema).is_ok_and(|data_type| data_type.is_numeric())
                     && !matches!(e.left, Expr::BinaryExpr(_))
                     && matches!(e.left.get_type(schema), Ok(DataType::Time64(_))) =>
             {
@@ -176,7 +176,7 @@ impl ExprPlanner for QuotedOperands {
                 if matches!(e.right.get_type(schema), Ok(DataType::Duration(_)))
                     || string_literal(&e.right).is_some_and(has_unit) =>
             {
-                if e.left.get_type(schema).is_ok_and(|own| own == DataType::Date32) {
+                if e.left.get_type(schema).is_ok_and(|data_type| data_type == DataType::Date32) {
                     e.left = cast(e.left, LOCAL_TIMESTAMP);
                 }
                 unify(vec![&mut e.left, &mut e.right], schema);
@@ -191,7 +191,7 @@ impl ExprPlanner for QuotedOperands {
                 }
             }
             Custom(name) if name == FLATTENED => {
-                let is_list = |own: &DataType| matches!(own, DataType::List(_));
+                let is_list = |data_type: &DataType| matches!(data_type, DataType::List(_));
                 while matches!(e.left.get_type(schema), Ok(DataType::List(item)) if is_list(item.data_type()))
                 {
                     e.left = flatten(e.left);
@@ -235,7 +235,7 @@ impl ExprPlanner for QuotedOperands {
         };
         if let Some(text) = string_literal(quoted) {
             if e.op == BinaryOperator::StringConcat
-                && other.get_type(schema).is_ok_and(|own| own == DataType::Binary)
+                && other.get_type(schema).is_ok_and(|data_type| data_type == DataType::Binary)
                 && let Some(bytes) = parse_bytea(text)
             {
                 *quoted = lit(bytes);

@@ -100,8 +100,8 @@ pub(super) fn resolve(plan: LogicalPlan) -> DfResult<Transformed<LogicalPlan>> {
 }
 
 fn columns_of(schema: &DFSchema, table: &str) -> Vec<Expr> {
-    let own = schema.iter().filter(|(of, _)| of.is_some_and(|of| of.table() == table));
-    own.filter(|(_, field)| !is_hidden(field.name())).map(Expr::from).collect()
+    let table_fields = schema.iter().filter(|(of, _)| of.is_some_and(|of| of.table() == table));
+    table_fields.filter(|(_, field)| !is_hidden(field.name())).map(Expr::from).collect()
 }
 
 fn has_table(plan: &LogicalPlan, table: &str) -> bool {

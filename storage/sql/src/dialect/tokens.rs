@@ -160,7 +160,7 @@ fn respell(placed: &mut TokenWithSpan, out: &mut Vec<TokenWithSpan>, next: &Toke
     let starts_query = matches!(last, Token::EOF | Token::LParen | Token::RParen)
         || is_any(last, &["ALL", "EXCEPT", "INTERSECT", "UNION"]);
     if is_any(token, &["TABLE"]) && starts_query && precedes_name {
-        out.extend(select_all().map(|own| TokenWithSpan { span, ..own }));
+        out.extend(select_all().map(|token| TokenWithSpan { span, ..token }));
         return false;
     }
     // `trim(leading from x)` and `trim(from x)` remove spaces.
@@ -333,8 +333,8 @@ fn move_exclusion(tokens: &mut Vec<TokenWithSpan>, start: usize) {
         let (_, bound) = significant(&tokens[..at]).next_back()?;
         is_any(bound, &["PRECEDING", "FOLLOWING", "ROW"]).then_some(at)
     };
-    let found = Exclusion::ALL.into_iter().find_map(|e| Some((e, clause(e.clause())?)));
-    let Some((exclusion, end)) = found else { return };
+    let parsed = Exclusion::ALL.into_iter().find_map(|e| Some((e, clause(e.clause())?)));
+    let Some((exclusion, end)) = parsed else { return };
     tokens.truncate(end);
     let first = significant(&tokens[start..])
         .find(|(_, token)| is_any(token, &["BY", "ORDER", "ROWS", "RANGE", "GROUPS"]))

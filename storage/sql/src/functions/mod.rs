@@ -41,12 +41,12 @@ use crate::rewrite::relations::using::aliases::resolve_series;
 
 /// Adds the functions to a session.
 pub fn register(state: &mut SessionState) -> DfResult<()> {
-    let own = time::between::functions()
+    let functions = time::between::functions()
         .into_iter()
         .chain(time::shifted::functions())
         .chain(spans::functions())
         .chain(extras::functions());
-    let own = own
+    let functions = functions
         .chain([
             time::zones::at_time_zone(),
             casts::bytes::OCTET_LENGTH,
@@ -54,7 +54,7 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
         ])
         .map(crate::scalar::Scalar::udf);
     for function in
-        own.chain([time::parts::date_part(), time::bins::date_bin(), to_char::to_char()])
+        functions.chain([time::parts::date_part(), time::bins::date_bin(), to_char::to_char()])
     {
         state.register_udf(Arc::new(function))?;
     }

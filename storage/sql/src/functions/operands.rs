@@ -173,7 +173,7 @@ fn is_integral(value: &Expr, schema: &DFSchema) -> bool {
         }
         Expr::Literal(ScalarValue::UInt64(_), _) => false,
         Expr::AggregateFunction(call) if call.func.name() == "sum" => false,
-        other => other.get_type(schema).is_ok_and(|own| own.is_integer()),
+        other => other.get_type(schema).is_ok_and(|data_type| data_type.is_integer()),
     }
 }
 
@@ -181,7 +181,7 @@ fn make_signed(value: &mut Expr, schema: &DFSchema) {
     if let Expr::BinaryExpr(e) = value {
         make_signed(&mut e.left, schema);
         make_signed(&mut e.right, schema);
-    } else if value.get_type(schema).is_ok_and(|own| own == DataType::UInt64) {
+    } else if value.get_type(schema).is_ok_and(|data_type| data_type == DataType::UInt64) {
         *value = noted(std::mem::take(value), DataType::Int64, IMPLICIT);
     }
 }
@@ -189,14 +189,14 @@ fn make_signed(value: &mut Expr, schema: &DFSchema) {
 /// Returns a numeric literal without its note, and the note. Other values are returned unchanged.
 fn written_literal(value: &Expr) -> (Option<&str>, &Expr) {
     match notes::split(value) {
-        found @ (_, Expr::Literal(number, _)) if number.data_type().is_numeric() => found,
+        noted_number @ (_, Expr::Literal(number, _)) if number.data_type().is_numeric() => noted_number,
         _ => (None, value),
     }
 }
 
 /// Declares the operand of a quotient as a float.
-fn as_float(value: Expr, own: &DataType) -> Expr {
-    if own.is_numeric() {
+fn as_float(value: Expr, data_type: &DataType) -> Expr {
+    if data_type.is_numeric() {
         noted(value, DataType::Float64, IMPLICIT)
     } else {
         cast(value, DataType::Float64)
@@ -213,13 +213,13 @@ fn shift_time_of_day(e: RawBinaryExpr) -> Expr {
     cast(if e.op == Plus { of_1970 + e.right } else { of_1970 - e.right }, time)
 }
 
-fn is_interval(own: &DataType) -> bool {
-    matches!(own, DataType::Interval(_) | DataType::Duration(_))
+fn is_interval(data_type: &DataType) -> bool {
+    matches!(data_type, DataType::Interval(_) | DataType::Duration(_))
 }
 
 /// Returns whether an interval may have a sub-day component.
-fn has_hours(span: &Expr, own: &DataType) -> bool {
-    matches!(own, DataType::Interval(_)) && !is_whole_days(span)
+fn has_hours(span: &Expr, data_type: &DataType) -> bool {
+    matches!(data_type, DataType::Interval(_)) && !is_whole_days(span)
 }
 
 fn is_whole_days(span: &Expr) -> bool {
@@ -233,7 +233,7 @@ fn is_whole_days(span: &Expr) -> bool {
         Expr::Negative(span) => is_whole_days(span),
         Expr::BinaryExpr(both) => is_whole_days(&both.left) && is_whole_days(&both.right),
         // The last three arguments are hours, minutes and seconds.
-        Expr::ScalarFunction(made) if made.func.name() == spans::MAKE_INTERVAL => made
+        Expr::ScalarFunction(call) if call.func.name() == spans::MAKE_INTERVAL => call
             .args
             .iter()
             .skip(4)
@@ -253,13 +253,13 @@ fn is_string_concat(left: &DataType, right: &DataType) -> bool {
 }
 
 /// Coerces a value or an untyped parameter to a string.
-fn text(value: Expr, own: &DataType) -> Expr {
+fn text(value: Expr, data_type: &DataType) -> Expr {
     match value {
         Expr::Placeholder(Placeholder { id, field: None }) => Expr::Placeholder(Placeholder {
             id,
             field: Some(Arc::new(Field::new("", DataType::Utf8, true))),
         }),
-        value if *own == DataType::Utf8 => value,
+        value if *data_type == DataType::Utf8 => value,
         value => cast(value, DataType::Utf8),
     }
 }
@@ -267,7 +267,7 @@ fn text(value: Expr, own: &DataType) -> Expr {
 /// Coerces a value to match the other operand. Returns `None` if no change is needed.
 fn converted_operand(
     value: &Expr,
-    own: &DataType,
+    value_type: &DataType,
     other: &DataType,
     op: &BinaryOperator,
 ) -> Option<Expr> {
@@ -275,12 +275,12 @@ fn converted_operand(
     let (digits, value) = written_literal(value);
     match (other, value) {
         (DataType::Timestamp(TimeUnit::Microsecond, _), _)
-            if *own == DataType::Date32 && (compares || *op == Minus) =>
+            if *value_type == DataType::Date32 && (compares || *op == Minus) =>
         {
             Some(cast(value.clone(), other.clone()))
         }
         (DataType::Timestamp(TimeUnit::Microsecond, _), Expr::Literal(written, metadata))
-            if is_text(own) && compares =>
+            if is_text(value_type) && compares =>
         {
             let whole = written.try_as_str().flatten().and_then(expand_timestamp_literal);
             Some(cast(
@@ -293,7 +293,7 @@ fn converted_operand(
         }
         // A timestamp without a time zone is interpreted as UTC.
         (DataType::Timestamp(TimeUnit::Microsecond, Some(_)), _)
-            if matches!(own, DataType::Timestamp(_, None)) && *op == Minus =>
+            if matches!(value_type, DataType::Timestamp(_, None)) && *op == Minus =>
         {
             Some(cast(value.clone(), other.clone()))
         }
@@ -314,7 +314,7 @@ fn converted_operand(
             let value = exact_decimal(*written)?;
             // The scale of a product is the sum of both scales, and its precision is at most 38.
             let fits =
-                matches!(value, ScalarValue::Decimal128(_, _, own) if own + scale <= DECIMALS);
+                matches!(value, ScalarValue::Decimal128(_, _, literal_scale) if literal_scale + scale <= DECIMALS);
             let declared = value.data_type();
             let value = Expr::Literal(value, metadata.clone());
             fits.then(|| match digits {

@@ -141,7 +141,7 @@ fn pivot(
             alias.map(|alias| context.normalize_ident(alias)).unwrap_or_else(|| value_name(&expr));
         let searched = match expr {
             SqlExpr::Tuple(values) => values,
-            one => vec![one],
+            single => vec![single],
         };
         if searched.len() != by.len() {
             return plan_err!(
@@ -150,12 +150,12 @@ fn pivot(
                 searched.len()
             );
         }
-        let mut found: Option<Expr> = None;
+        let mut condition: Option<Expr> = None;
         for (column, value) in by.iter().zip(searched) {
             let is_null = matches!(&value, SqlExpr::Value(v) if v.value == Value::Null);
             let value = context.sql_to_expr(value, &schema)?;
             let equals = if is_null { column.clone().is_null() } else { column.clone().eq(value) };
-            found = Some(found.map_or(equals.clone(), |found| found.and(equals)));
+            condition = Some(condition.map_or(equals.clone(), |earlier| earlier.and(equals)));
         }
         for (call, name) in &calls {
             let AggregateFunction { func, mut params } = call.clone();
@@ -163,7 +163,7 @@ fn pivot(
                 .filter
                 .map(|filter| *filter)
                 .into_iter()
-                .chain(found.clone())
+                .chain(condition.clone())
                 .reduce(Expr::and)
                 .map(Box::new);
             let name =
@@ -208,10 +208,10 @@ fn unpivot(
     let mut names = Vec::new();
     for ExprWithAlias { expr, alias } in columns {
         let column = context.sql_to_expr(expr, &schema)?;
-        let Expr::Column(found) = &column else {
+        let Expr::Column(source) = &column else {
             return plan_err!("UNPIVOT requires column names, but got {column}");
         };
-        names.push(lit(alias.map_or_else(|| found.name.clone(), |alias| alias.value)));
+        names.push(lit(alias.map_or_else(|| source.name.clone(), |alias| alias.value)));
         values.push(column);
     }
     let types: Vec<DataType> =
@@ -224,7 +224,7 @@ fn unpivot(
     let cast_all = values
         .into_iter()
         .zip(&types)
-        .map(|(column, own)| if *own == common { column } else { cast(column, common.clone()) });
+        .map(|(column, column_type)| if *column_type == common { column } else { cast(column, common.clone()) });
     let lists = [list(names).alias(&name), list(cast_all.collect()).alias(&value)];
     let plan = LogicalPlanBuilder::from(input)
         .project(kept.into_iter().chain(lists).collect::<Vec<_>>())?;

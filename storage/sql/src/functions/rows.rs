@@ -21,7 +21,7 @@ macro_rules! by_row {
     ($name:expr, $fails:expr, $required:expr, $types:expr, $result:ty, $body:expr) => {
         $crate::scalar::Scalar {
             name: $name,
-            coerce: |given| $crate::scalar::expect_arguments($name, given, $required, &$types),
+            coerce: |types| $crate::scalar::expect_arguments($name, types, $required, &$types),
             returns: |_| <$result as $crate::functions::rows::Output>::data_type(),
             sql_type: $crate::scalar::ResultType::OfResult,
             fails: $fails,

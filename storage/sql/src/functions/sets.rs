@@ -130,8 +130,8 @@ fn in_from(factor: &TableFactor) -> Option<TableFactor> {
     };
     let names =
         columns.iter().map(|column| column.0).chain(with_ordinality.then_some("ordinality"));
-    for own in names.skip(alias.columns.len()) {
-        let name = if own.is_empty() { alias.name.clone() } else { Ident::new(own) };
+    for default_name in names.skip(alias.columns.len()) {
+        let name = if default_name.is_empty() { alias.name.clone() } else { Ident::new(default_name) };
         alias.columns.push(TableAliasColumnDef { name, data_type: None });
     }
     let args = values(args)
@@ -149,13 +149,13 @@ fn in_from(factor: &TableFactor) -> Option<TableFactor> {
 fn records(objects: &str, args: Vec<Expr>, mut alias: TableAlias) -> Option<TableFactor> {
     let column = |TableAliasColumnDef { name, data_type }| {
         let key = quote::literal(&folded(&name));
-        let own: DataType = data_type?;
-        let value = match own {
+        let column_type: DataType = data_type?;
+        let value = match column_type {
             DataType::JSON | DataType::JSONB => format!("nullif(__object -> {key}, 'null')"),
             DataType::Array(_) => format!("json_element_list(__object ->> {key}, true)"),
             _ => format!("__object ->> {key}"),
         };
-        Some(format!("CAST({value} AS {own}) AS {name}"))
+        Some(format!("CAST({value} AS {column_type}) AS {name}"))
     };
     let items = alias
         .columns

@@ -137,7 +137,7 @@ fn folded(name: &Ident) -> String {
 }
 
 fn is_column(expr: &Expr, name: &Ident) -> bool {
-    last(expr).is_some_and(|own| folded(own) == folded(name))
+    last(expr).is_some_and(|column| folded(column) == folded(name))
 }
 
 pub(super) fn position(key: &Expr) -> Option<usize> {
@@ -215,8 +215,8 @@ fn may_be_input(select: &Select, name: &Ident) -> bool {
 fn is_shadowed(select: &Select, key: &Expr) -> bool {
     let is_alias = |e: &Expr| last(e).is_some_and(|name| renamed(select, name).is_some());
     let is_of_other_table = |e: &Expr| {
-        aliased(select).any(|(own, alias)| {
-            is_column(e, alias) && matches!(own, Expr::CompoundIdentifier(_)) && own != e
+        aliased(select).any(|(aliased_expr, alias)| {
+            is_column(e, alias) && matches!(aliased_expr, Expr::CompoundIdentifier(_)) && aliased_expr != e
         })
     };
     !matches!(key, Expr::Identifier(_))
@@ -294,7 +294,7 @@ fn wrap_in_subquery(select: &mut Select, order: &mut [OrderByExpr]) -> Option<Se
         let written = || Ident::with_quote('"', expr.to_string().replace('"', ""));
         let name = alias.or(last(expr)).cloned().unwrap_or_else(written);
         // Aliases stay, because GROUP BY and HAVING may use them.
-        if alias.is_some() && names.iter().all(|known| folded(known) != folded(&name)) {
+        if alias.is_some() && names.iter().all(|listed| folded(listed) != folded(&name)) {
             columns.push((expr.clone(), name.clone()));
             whole.projection.push(SelectItem::UnnamedExpr(Expr::Identifier(name.clone())));
         } else {
@@ -321,8 +321,8 @@ fn wrap_in_subquery(select: &mut Select, order: &mut [OrderByExpr]) -> Option<Se
         let at = output.unwrap_or_else(|| {
             let _ = key.walk_mut(&mut Outputs { select, subqueries: 0, aggregates: 0 });
             let name = last(key).filter(|_| has_single_table(select));
-            let is_same = |known: &Expr| known == key || name.is_some_and(|n| is_column(known, n));
-            columns.iter().position(|(known, _)| is_same(known)).unwrap_or(columns.len())
+            let is_same = |selected: &Expr| selected == key || name.is_some_and(|n| is_column(selected, n));
+            columns.iter().position(|(selected, _)| is_same(selected)).unwrap_or(columns.len())
         });
         if at == columns.len() {
             columns.push((key.clone(), generated(at)));

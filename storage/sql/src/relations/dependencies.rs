@@ -34,7 +34,7 @@ fn replace(
     derive: fn(&LogicalPlan) -> FunctionalDependencies,
 ) -> DfResult<LogicalPlan> {
     plan.rewrite_all_up(|mut node| {
-        let known = derive(&node);
+        let dependencies = derive(&node);
         let schema = match &mut node {
             LogicalPlan::Projection(node) => &mut node.schema,
             LogicalPlan::SubqueryAlias(node) => &mut node.schema,
@@ -46,7 +46,7 @@ fn replace(
             LogicalPlan::Distinct(Distinct::On(node)) => &mut node.schema,
             _ => return Ok(Transformed::no(node)),
         };
-        set(schema, known)?;
+        set(schema, dependencies)?;
         Ok(Transformed::no(node))
     })
     .data()
@@ -72,18 +72,18 @@ fn of_node(node: &LogicalPlan) -> FunctionalDependencies {
             )
         }
         LogicalPlan::Window(node) => {
-            let mut known = node.input.schema().functional_dependencies().clone();
-            known.extend_target_indices(node.schema.fields().len());
-            known
+            let mut dependencies = node.input.schema().functional_dependencies().clone();
+            dependencies.extend_target_indices(node.schema.fields().len());
+            dependencies
         }
         // #25892: a key is no longer unique after UNNEST.
         _ => FunctionalDependencies::empty(),
     }
 }
 
-fn set(schema: &mut DFSchemaRef, known: FunctionalDependencies) -> DfResult<()> {
-    if *schema.functional_dependencies() != known {
-        *schema = Arc::new(schema.as_ref().clone().with_functional_dependencies(known)?);
+fn set(schema: &mut DFSchemaRef, dependencies: FunctionalDependencies) -> DfResult<()> {
+    if *schema.functional_dependencies() != dependencies {
+        *schema = Arc::new(schema.as_ref().clone().with_functional_dependencies(dependencies)?);
     }
     Ok(())
 }
@@ -100,12 +100,12 @@ fn of_projection(all: &Projection) -> FunctionalDependencies {
         }
     };
     let columns: Vec<Option<usize>> = all.expr.iter().map(column).collect();
-    let known = input.functional_dependencies().iter().filter_map(|known| {
+    let dependencies = input.functional_dependencies().iter().filter_map(|dependency| {
         let place = |at: &usize| columns.iter().position(|column| *column == Some(*at));
-        let from = known.source_indices.iter().map(place).collect::<Option<Vec<usize>>>()?;
+        let from = dependency.source_indices.iter().map(place).collect::<Option<Vec<usize>>>()?;
         let is_determined = |column: &Option<usize>| {
-            known.mode == Dependency::Single
-                || column.is_some_and(|at| known.target_indices.contains(&at))
+            dependency.mode == Dependency::Single
+                || column.is_some_and(|at| dependency.target_indices.contains(&at))
         };
         let to = columns
             .iter()
@@ -113,9 +113,9 @@ fn of_projection(all: &Projection) -> FunctionalDependencies {
             .filter(|(_, column)| is_determined(column))
             .map(|(at, _)| at)
             .collect();
-        Some(FunctionalDependence::new(from, to, known.nullable).with_mode(known.mode))
+        Some(FunctionalDependence::new(from, to, dependency.nullable).with_mode(dependency.mode))
     });
-    FunctionalDependencies::new(known.collect())
+    FunctionalDependencies::new(dependencies.collect())
 }
 
 /// Only all keys together determine a group. DataFusion also accepts a key that a join repeats.
@@ -126,7 +126,7 @@ fn of_aggregate(all: &Aggregate) -> FunctionalDependencies {
     let fields = all.schema.fields();
     let keys = fields.len().saturating_sub(all.aggr_expr.len());
     let nullable = fields.iter().take(keys).any(|field| field.is_nullable());
-    let known =
+    let dependency =
         FunctionalDependence::new((0..keys).collect(), (0..fields.len()).collect(), nullable);
-    FunctionalDependencies::new(vec![known.with_mode(Dependency::Single)])
+    FunctionalDependencies::new(vec![dependency.with_mode(Dependency::Single)])
 }

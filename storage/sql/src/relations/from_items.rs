@@ -98,7 +98,7 @@ fn expose_reference(plan: LogicalPlan) -> DfResult<LogicalPlan> {
         })
     })?;
     let is_outside = |reference: &Expr| match reference {
-        Expr::OuterReferenceColumn(_, column) => !schemas.iter().any(|own| own.has_column(column)),
+        Expr::OuterReferenceColumn(_, column) => !schemas.iter().any(|schema| schema.has_column(column)),
         _ => false,
     };
     let Some(reference) = references.into_iter().find(is_outside) else { return Ok(plan) };
@@ -171,10 +171,10 @@ fn rename(
         });
     }
     if names.len() > 0 {
-        let given = alias.columns.len();
-        let available = given - names.len();
+        let alias_count = alias.columns.len();
+        let available = alias_count - names.len();
         return plan_err!(
-            "table {} has {available} columns, but {given} column aliases were given",
+            "table {} has {available} columns, but {alias_count} column aliases were given",
             alias.name
         );
     }

@@ -107,7 +107,7 @@ impl Sharing {
         if only_sorts(&node)? {
             return node.map_children(|input| self.reference(input));
         }
-        let id = self.plans.iter().position(|known| is_copy(known, &node));
+        let id = self.plans.iter().position(|listed| is_copy(listed, &node));
         Ok(Transformed::yes(self.mark(node, id)))
     }
 
@@ -162,11 +162,11 @@ pub(crate) fn prune_together(
         return prune(plan);
     }
     // The first round finds what each copy needs, and the second gives each of them the union.
-    let mut found = ColumnsOfCopies::new();
+    let mut used_columns = ColumnsOfCopies::new();
     for _ in 0..2 {
-        let pruned = prune(keeping(plan.clone(), Some(&found))?)?;
-        found = columns_of_copies(&pruned.data)?;
-        if found.values().all(|lists| lists.len() == 1) {
+        let pruned = prune(keeping(plan.clone(), Some(&used_columns))?)?;
+        used_columns = columns_of_copies(&pruned.data)?;
+        if used_columns.values().all(|lists| lists.len() == 1) {
             return pruned.map_data(|plan| keeping(plan, None));
         }
     }
@@ -178,14 +178,14 @@ pub(crate) fn prune_together(
 type ColumnsOfCopies = HashMap<usize, BTreeSet<Vec<Column>>>;
 
 fn columns_of_copies(plan: &LogicalPlan) -> DfResult<ColumnsOfCopies> {
-    let mut found = ColumnsOfCopies::new();
+    let mut used_columns = ColumnsOfCopies::new();
     plan.apply_with_subqueries(|node| {
         if let Some(shared) = as_shared(node) {
-            found.entry(shared.id).or_default().insert(node.schema().columns());
+            used_columns.entry(shared.id).or_default().insert(node.schema().columns());
         }
         Ok(TreeNodeRecursion::Continue)
     })?;
-    Ok(found)
+    Ok(used_columns)
 }
 
 fn keeping(plan: LogicalPlan, columns: Option<&ColumnsOfCopies>) -> DfResult<LogicalPlan> {
@@ -220,15 +220,15 @@ fn unmark_single(plan: LogicalPlan) -> DfResult<LogicalPlan> {
 
 /// Returns whether a plan calls a volatile function outside its shared parts.
 pub(crate) fn is_volatile(plan: &LogicalPlan) -> DfResult<bool> {
-    let mut found = false;
+    let mut can_vary = false;
     plan.apply_with_subqueries(|node| match as_shared(node) {
         Some(_) => Ok(TreeNodeRecursion::Jump),
         None => node.apply_expressions(|expr| {
-            found |= expr.exists(|e| Ok(varies(e)))?;
+            can_vary |= expr.exists(|e| Ok(varies(e)))?;
             Ok(TreeNodeRecursion::Continue)
         }),
     })?;
-    Ok(found)
+    Ok(can_vary)
 }
 
 fn needs_sharing(plan: &LogicalPlan) -> DfResult<bool> {
@@ -287,12 +287,12 @@ fn is_copy(a: &LogicalPlan, b: &LogicalPlan) -> bool {
 }
 
 fn sources(plan: &LogicalPlan) -> Vec<Arc<dyn TableSource>> {
-    let mut found = Vec::new();
+    let mut sources = Vec::new();
     let _infallible = plan.apply_with_subqueries(|node| {
         if let LogicalPlan::TableScan(scan) = node {
-            found.push(Arc::clone(&scan.source));
+            sources.push(Arc::clone(&scan.source));
         }
         Ok(TreeNodeRecursion::Continue)
     });
-    found
+    sources
 }

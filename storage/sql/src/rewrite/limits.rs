@@ -76,10 +76,10 @@ fn longest_chain<'a>(tokens: impl Iterator<Item = &'a Token>) -> usize {
         /// The longest chain in the earlier items.
         earlier: usize,
         /// The operators of the last item, and the longest chain in its brackets.
-        own: usize,
+        operators: usize,
         inner: usize,
     }
-    let length = |list: &List| list.unions + list.earlier.max(list.own + list.inner);
+    let length = |list: &List| list.unions + list.earlier.max(list.operators + list.inner);
     let enclose =
         |inner: List, outer: List| List { inner: outer.inner.max(length(&inner)), ..outer };
     let unions = [Keyword::UNION, Keyword::EXCEPT, Keyword::MINUS, Keyword::INTERSECT];
@@ -91,18 +91,18 @@ fn longest_chain<'a>(tokens: impl Iterator<Item = &'a Token>) -> usize {
             // These can be types or queries with commas of their own.
             Token::Lt | Token::VerticalBarRightAngleBracket => list.unions += 1,
             Token::Comma => {
-                list.earlier = list.earlier.max(list.own + list.inner);
-                list.own = 0;
+                list.earlier = list.earlier.max(list.operators + list.inner);
+                list.operators = 0;
                 list.inner = 0;
             }
             Token::LParen | Token::LBracket | Token::LBrace => {
-                list.own += usize::from(is_operator(token));
+                list.operators += usize::from(is_operator(token));
                 outer.push(std::mem::take(&mut list));
             }
             Token::RParen | Token::RBracket | Token::RBrace => {
                 list = enclose(list, outer.pop().unwrap_or_default());
             }
-            _ => list.own += usize::from(is_operator(token)),
+            _ => list.operators += usize::from(is_operator(token)),
         }
     }
     length(&outer.into_iter().rev().fold(list, enclose))

@@ -86,7 +86,7 @@ impl VisitorMut for Expand {
                 _ => None,
             },
             Expr::InList { expr: row, list, negated } => match row.as_ref() {
-                Expr::Tuple(row) => in_list(row, list).map(|found| negated_if(*negated, found)),
+                Expr::Tuple(row) => in_list(row, list).map(|condition| negated_if(*negated, condition)),
                 _ => None,
             },
             Expr::InSubquery { expr: row, subquery, negated } => match row.as_mut() {
@@ -237,17 +237,17 @@ fn negated_if(negated: bool, expr: Expr) -> Expr {
 fn compare_rows(left: &[Expr], op: &BinaryOperator, right: &[Expr]) -> Option<Expr> {
     use BinaryOperator::{And, Eq, Gt, GtEq, Lt, LtEq, NotEq, Or};
     let pairs = left.iter().cloned().zip(right.iter().cloned());
-    let each = |op: &BinaryOperator| {
+    let compare_pairs = |op: &BinaryOperator| {
         pairs.clone().map(|(l, r)| binary(l, op.clone(), r)).collect::<Vec<_>>()
     };
     let strict = match op {
-        Eq => return each(&Eq).into_iter().reduce(|all, one| binary(all, And, one)),
-        NotEq => return each(&NotEq).into_iter().reduce(|any, one| binary(any, Or, one)),
+        Eq => return compare_pairs(&Eq).into_iter().reduce(|all, comparison| binary(all, And, comparison)),
+        NotEq => return compare_pairs(&NotEq).into_iter().reduce(|any, comparison| binary(any, Or, comparison)),
         Lt | LtEq => Lt,
         Gt | GtEq => Gt,
         _ => return None,
     };
-    let (last, before) = each(op).pop().zip(Some(each(&strict).into_iter().zip(each(&Eq))))?;
+    let (last, before) = compare_pairs(op).pop().zip(Some(compare_pairs(&strict).into_iter().zip(compare_pairs(&Eq))))?;
     let before: Vec<_> = before.take(left.len() - 1).collect();
     Some(before.into_iter().rev().fold(last, |rest, (further, same)| {
         binary(further, Or, nested(binary(same, And, nested(rest))))
@@ -265,7 +265,7 @@ fn in_list(row: &[Expr], list: &[Expr]) -> Option<Expr> {
         .map(same)
         .collect::<Option<Vec<_>>>()?
         .into_iter()
-        .reduce(|any, one| binary(any, BinaryOperator::Or, one))
+        .reduce(|any, comparison| binary(any, BinaryOperator::Or, comparison))
 }
 
 /// Rewrites IN to EXISTS. NOT IN holds only if no comparison is true or NULL.

@@ -80,8 +80,8 @@ impl OptimizerRule for Checked {
     }
 }
 
-fn can_negate(own: &DataType) -> bool {
-    own.is_signed_integer() || own.is_decimal() || matches!(own, DataType::Interval(_))
+fn can_negate(data_type: &DataType) -> bool {
+    data_type.is_signed_integer() || data_type.is_decimal() || matches!(data_type, DataType::Interval(_))
 }
 
 impl Checked {
@@ -94,7 +94,7 @@ impl Checked {
                 );
             }
             // DataFusion also cannot sort by a negated decimal or interval.
-            Expr::Negative(value) if value.get_type(schema).is_ok_and(|own| can_negate(&own)) => {
+            Expr::Negative(value) if value.get_type(schema).is_ok_and(|data_type| can_negate(&data_type)) => {
                 return Transformed::yes(NEGATE.call(vec![*value]));
             }
             other => return Transformed::no(other),
@@ -110,7 +110,7 @@ impl Checked {
                 let function = if op == Operator::Plus { floats::ADD } else { floats::SUBTRACT };
                 Transformed::yes(function.call(vec![*left, *right]))
             }
-            Ok(own) if own.is_integer() && left.get_type(schema).is_ok_and(|t| t.is_integer()) => {
+            Ok(right_type) if right_type.is_integer() && left.get_type(schema).is_ok_and(|t| t.is_integer()) => {
                 Transformed::yes(function.call(vec![*left, *right]))
             }
             _ => Transformed::no(Expr::BinaryExpr(BinaryExpr { left, op, right })),
@@ -159,7 +159,7 @@ impl ScalarUDFImpl for Arithmetic {
             return exec_err!("operator {} requires two numbers", self.name);
         };
         let overflow = Cell::new(false);
-        let made = apply(left, right, |l, r| {
+        let computed = apply(left, right, |l, r| {
             (self.compute)(l, r)
                 .inspect_err(|e| overflow.set(matches!(e, ArrowError::ArithmeticOverflow(_))))
         });
@@ -170,6 +170,6 @@ impl ScalarUDFImpl for Arithmetic {
                 args.return_field.data_type()
             );
         }
-        made
+        computed
     }
 }

@@ -105,11 +105,11 @@ fn keys(left: &Expr, right: &Expr, join: &Join) -> Option<Vec<(Expr, Expr)>> {
     };
     let left_zero = zero(left, of_left)?;
     let right_zero = zero(right, of_right)?;
-    let known = |e: &Expr, zero| when(e.clone().is_null(), lit(zero)).otherwise(e.clone()).ok();
+    let or_zero = |e: &Expr, zero| when(e.clone().is_null(), lit(zero)).otherwise(e.clone()).ok();
     let unknown = |e: &Expr| UNKNOWN.call(vec![e.clone()]);
     Some(vec![
         (unknown(left), unknown(right)),
-        (known(left, left_zero)?, known(right, right_zero)?),
+        (or_zero(left, left_zero)?, or_zero(right, right_zero)?),
     ])
 }
 

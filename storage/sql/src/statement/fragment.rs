@@ -200,17 +200,17 @@ impl<'a> Parts<'a> {
         mut node: Node,
     ) -> Fragment {
         let tokens = || (start..parser.index()).map(|at| parser.token_at(at));
-        let mut known = self.marks.borrow_mut();
+        let mut numbering = self.marks.borrow_mut();
         if tokens().any(|placed| is_mark(&placed.token)) {
             match &mut node {
-                Node::Expr(expr) => known.number(expr.as_mut()),
-                Node::Query(query) => known.number(query.as_mut()),
-                Node::Items(items) => known.number(items),
-                Node::Tables(tables) => known.number(tables),
+                Node::Expr(expr) => numbering.number(expr.as_mut()),
+                Node::Query(query) => numbering.number(query.as_mut()),
+                Node::Items(items) => numbering.number(items),
+                Node::Tables(tables) => numbering.number(tables),
             }
         }
         let marks = tokens().filter(|placed| is_mark(&placed.token));
-        let marks: Vec<_> = marks.map(|mark| known.index_at(mark.span.start)).collect();
+        let marks: Vec<_> = marks.map(|mark| numbering.index_at(mark.span.start)).collect();
         let parameter_count = parameters::count(tokens().map(|placed| &placed.token), &marks);
         let part = Arc::new(Part { text, node, marks, parameter_count });
         Fragment { pieces: vec![Piece::Part(part, Values::default())] }

@@ -37,8 +37,8 @@ pub(crate) fn lower(plan: LogicalPlan) -> DfResult<LogicalPlan> {
             && join.join_type == JoinType::Inner
         {
             let mut join = join.clone();
-            let own = join.filter.take().map(split_conjunction_owned).unwrap_or_default();
-            join.filter = conjunction(distribute(own, &node, &mut below)?);
+            let join_conditions = join.filter.take().map(split_conjunction_owned).unwrap_or_default();
+            join.filter = conjunction(distribute(join_conditions, &node, &mut below)?);
             node = LogicalPlan::Join(join);
         }
         let above = distribute(conditions, &node, &mut below)?;
@@ -52,7 +52,7 @@ pub(crate) fn lower(plan: LogicalPlan) -> DfResult<LogicalPlan> {
 }
 
 fn calls_fallible_subquery(expr: &Expr) -> bool {
-    let fails = |part: &Expr| subquery_of(part).is_some_and(|own| plan_can_fail(&own.subquery));
+    let fails = |part: &Expr| subquery_of(part).is_some_and(|inner| plan_can_fail(&inner.subquery));
     expr.exists(|part| Ok(fails(part))).unwrap_or(true)
 }
 
@@ -73,9 +73,9 @@ fn distribute(
     let mut staying = Vec::new();
     for condition in conditions {
         let mut is_moved = false;
-        for (input, own) in below.iter_mut().enumerate() {
+        for (input, input_conditions) in below.iter_mut().enumerate() {
             if let Some(moved) = on_input(&condition, node, input)? {
-                own.push(moved);
+                input_conditions.push(moved);
                 is_moved = true;
             }
         }
@@ -113,7 +113,7 @@ fn on_input(condition: &Expr, node: &LogicalPlan, input: usize) -> DfResult<Opti
             let types = |plan: &LogicalPlan| {
                 Vec::from_iter(plan.schema().fields().iter().map(|f| f.data_type().clone()))
             };
-            union.inputs.iter().all(|own| types(own) == types(node))
+            union.inputs.iter().all(|branch| types(branch) == types(node))
         }
         LogicalPlan::Distinct(Distinct::All(_))
         | LogicalPlan::Projection(_)

@@ -97,7 +97,7 @@ impl OuterColumns {
     }
 
     fn position(&self, column: &Column) -> Option<usize> {
-        self.columns.iter().position(|(_, own)| own == column)
+        self.columns.iter().position(|(_, outer_column)| outer_column == column)
     }
 
     pub(super) fn is_referenced_by(&self, plan: &LogicalPlan) -> DfResult<bool> {
@@ -105,9 +105,9 @@ impl OuterColumns {
     }
 
     pub(super) fn is_referenced_in(&self, expr: &Expr) -> bool {
-        let mut found = Default::default();
-        collect_outer_refs(expr, &mut found).is_err()
-            || found.iter().any(|c| self.position(c).is_some())
+        let mut references = Default::default();
+        collect_outer_refs(expr, &mut references).is_err()
+            || references.iter().any(|c| self.position(c).is_some())
     }
 }
 
@@ -125,22 +125,22 @@ impl Unnest {
         }
         let field =
             |c: Column| Some((input.schema().qualified_field_from_column(&c).ok()?.1.clone(), c));
-        let found: Vec<_> = referenced.into_iter().filter_map(field).collect();
-        let values = found
+        let outer_fields: Vec<_> = referenced.into_iter().filter_map(field).collect();
+        let values = outer_fields
             .iter()
             .enumerate()
             .map(|(i, (_, c))| Expr::Column(c.clone()).alias(format!("__outer_{i}")));
         let can_fail = exprs.iter().any(|e| can_fail(e, plan.schema(), Input::Ordinary))
             || plan_can_fail(plan);
         let guards = if can_fail { self.usable_guards() } else { Vec::new() };
-        let rows = match found.is_empty() {
+        let rows = match outer_fields.is_empty() {
             true => LogicalPlan::default(),
             false => LogicalPlan::Distinct(Distinct::All(Arc::new(projected(
                 filtered(input.clone(), guards)?,
                 values.collect(),
             )?))),
         };
-        Ok(OuterColumns { columns: found, rows, can_fail })
+        Ok(OuterColumns { columns: outer_fields, rows, can_fail })
     }
 
     /// Like [`Self::outer`], but numbers the rows of `input` if the subquery calls `random()`, so
@@ -202,8 +202,8 @@ impl Unnest {
             // The plan is uncorrelated.
             let (rows, keys) = self.rows(outer)?;
             let plan = match plan {
-                LogicalPlan::EmptyRelation(one)
-                    if one.produce_one_row && one.schema.fields().is_empty() =>
+                LogicalPlan::EmptyRelation(empty)
+                    if empty.produce_one_row && empty.schema.fields().is_empty() =>
                 {
                     rows
                 }
@@ -222,9 +222,9 @@ impl Unnest {
                 let input = Arc::unwrap_or_clone(input);
                 if !outer.can_fail
                     && !outer.is_referenced_by(&input)?
-                    && let Some(found) = self.by_equality(&predicate, &input, outer)?
+                    && let Some(joined) = self.by_equality(&predicate, &input, outer)?
                 {
-                    return Ok(found);
+                    return Ok(joined);
                 }
                 let all = after_correlation(split_conjunction_owned(predicate), input.schema())?;
                 let below = self.push(input, outer)?;
@@ -335,10 +335,10 @@ impl Unnest {
                     exprs.extend(columns(&keys));
                     Ok(Arc::new(projected(rows.clone(), exprs)?))
                 };
-                let mut each = values.into_iter().map(row).collect::<DfResult<Vec<_>>>()?;
-                let plan = match each.len() {
-                    1 => Arc::unwrap_or_clone(each.swap_remove(0)),
-                    _ => union_all(each, names.iter().chain(&keys))?,
+                let mut row_plans = values.into_iter().map(row).collect::<DfResult<Vec<_>>>()?;
+                let plan = match row_plans.len() {
+                    1 => Arc::unwrap_or_clone(row_plans.swap_remove(0)),
+                    _ => union_all(row_plans, names.iter().chain(&keys))?,
                 };
                 Ok(Dependent { plan, keys, keys_are_non_null: false })
             }
@@ -357,7 +357,7 @@ impl Unnest {
         outer: &OuterColumns,
     ) -> DfResult<Option<Dependent>> {
         let mut conditions = split_conjunction_owned(predicate.clone());
-        let mut own = Vec::with_capacity(outer.columns.len());
+        let mut inner_keys = Vec::with_capacity(outer.columns.len());
         for (field, column) in &outer.columns {
             let is_it = |e: &Expr| matches!(e, Expr::OuterReferenceColumn(_, c) if c == column);
             let fits = |e: &Expr| {
@@ -384,13 +384,13 @@ impl Unnest {
                 return Ok(None);
             };
             conditions.remove(at);
-            own.push(expr);
+            inner_keys.push(expr);
         }
-        let keys = self.keys(own.len());
-        let known = own.iter().map(|e| e.clone().is_not_null()).collect();
+        let keys = self.keys(inner_keys.len());
+        let not_null = inner_keys.iter().map(|e| e.clone().is_not_null()).collect();
         let mut exprs: Vec<Expr> = input.schema().columns().into_iter().map(Expr::Column).collect();
-        exprs.extend(own.into_iter().zip(&keys).map(|(e, key)| named(e, key)));
-        let plan = projected(filtered(input.clone(), known)?, exprs)?;
+        exprs.extend(inner_keys.into_iter().zip(&keys).map(|(e, key)| named(e, key)));
+        let plan = projected(filtered(input.clone(), not_null)?, exprs)?;
         let conditions =
             conditions.into_iter().map(|e| outer.within(e, &keys)).collect::<DfResult<_>>()?;
         Ok(Some(Dependent { plan: filtered(plan, conditions)?, keys, keys_are_non_null: true }))

@@ -240,18 +240,18 @@ impl Unnest {
         input: &mut LogicalPlan,
         columns: &[Column],
     ) -> DfResult<Vec<Expr>> {
-        let mut known = Vec::<(Expr, Expr)>::new();
+        let mut converted = Vec::<(Expr, Expr)>::new();
         let mut embedded = Vec::new();
         for (call, column) in calls.into_iter().zip(columns) {
             let call = call.transform_down(|part| {
                 if !plans::is_subquery(&part) {
                     return Ok(Transformed::no(part));
                 }
-                let value = match known.iter().find(|(subquery, _)| *subquery == part) {
+                let value = match converted.iter().find(|(subquery, _)| *subquery == part) {
                     Some((_, value)) => value.clone(),
                     None => self.embed(part.clone(), input)?,
                 };
-                known.push((part, value.clone()));
+                converted.push((part, value.clone()));
                 Ok(Transformed::new(value, true, TreeNodeRecursion::Jump))
             })?;
             embedded.push(if call.transformed { named(call.data, column) } else { call.data });
@@ -373,12 +373,12 @@ impl Unnest {
 }
 
 fn node_has_subquery(plan: &LogicalPlan) -> DfResult<bool> {
-    let mut found = false;
+    let mut has_any = false;
     plan.apply_expressions(|e| {
-        found |= has_subquery(e);
-        Ok(if found { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
+        has_any |= has_subquery(e);
+        Ok(if has_any { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
     })?;
-    Ok(found)
+    Ok(has_any)
 }
 
 /// Filters a plan by the conjunction of `conditions`.

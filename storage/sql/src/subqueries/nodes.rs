@@ -100,7 +100,7 @@ impl Unnest {
             |kind: &str, i: usize| Column::new(Some(name.clone()), format!("__{kind}_{i}"));
         let mut aggregates = Vec::new();
         let mut values = Vec::new();
-        let found = Expr::Column(column("found", 0));
+        let match_flag = Expr::Column(column("found", 0));
         for (i, expr) in aggr_expr.into_iter().enumerate() {
             if expr.contains_outer() && !expr.any_column_refs() {
                 return plan_err!(
@@ -111,7 +111,7 @@ impl Unnest {
             let expr = outer.within(expr, &below.keys)?.unalias_nested().data;
             let value = Expr::Column(column("value", i));
             values.push(match of_no_rows(&expr, &below.plan)? {
-                Some(empty) => when(found.clone().is_null(), empty).otherwise(value)?,
+                Some(empty) => when(match_flag.clone().is_null(), empty).otherwise(value)?,
                 None => value,
             });
             aggregates.push(expr.alias(format!("__value_{i}")));
@@ -185,18 +185,18 @@ impl Unnest {
         outer: &OuterColumns,
     ) -> DfResult<Dependent> {
         let keys = self.keys(outer.columns.len());
-        let mut each = Vec::with_capacity(inputs.len());
+        let mut branches = Vec::with_capacity(inputs.len());
         for input in inputs {
-            let own = input.schema().columns();
+            let input_columns = input.schema().columns();
             let below = self.push(Arc::unwrap_or_clone(input), outer)?;
-            let found = columns(&own)
+            let outputs = columns(&input_columns)
                 .chain(columns(&below.keys))
                 .zip(names.iter().chain(&keys))
                 .map(|(e, name)| named(e, name));
-            each.push(Arc::new(projected(below.plan, found.collect())?));
+            branches.push(Arc::new(projected(below.plan, outputs.collect())?));
         }
         Ok(Dependent {
-            plan: union_all(each, names.iter().chain(&keys))?,
+            plan: union_all(branches, names.iter().chain(&keys))?,
             keys,
             keys_are_non_null: false,
         })

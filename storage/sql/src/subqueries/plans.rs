@@ -40,32 +40,32 @@ pub(super) fn subquery_of(expr: &Expr) -> Option<&Subquery> {
 
 /// Returns the outer columns that a plan references.
 pub(super) fn outer_refs(plan: &LogicalPlan) -> DfResult<BTreeSet<Column>> {
-    let mut found = BTreeSet::new();
+    let mut references = BTreeSet::new();
     plan.apply_with_subqueries(|node| {
         node.apply_expressions(|e| {
-            collect_outer_refs(e, &mut found)?;
+            collect_outer_refs(e, &mut references)?;
             Ok(TreeNodeRecursion::Continue)
         })
     })?;
-    Ok(found)
+    Ok(references)
 }
 
 /// Returns the outer columns that an expression's subqueries reference.
 pub(super) fn subquery_outer_refs(expr: &Expr) -> DfResult<BTreeSet<Column>> {
-    let mut found = BTreeSet::new();
+    let mut references = BTreeSet::new();
     expr.apply(|e| {
         let Some(subquery) = subquery_of(e) else { return Ok(TreeNodeRecursion::Continue) };
-        found.append(&mut outer_refs(&subquery.subquery)?);
+        references.append(&mut outer_refs(&subquery.subquery)?);
         Ok(TreeNodeRecursion::Continue)
     })?;
-    Ok(found)
+    Ok(references)
 }
 
-/// Adds the outer columns that an expression references to `found`.
-pub(super) fn collect_outer_refs(expr: &Expr, found: &mut BTreeSet<Column>) -> DfResult<()> {
+/// Adds the outer columns that an expression references to `references`.
+pub(super) fn collect_outer_refs(expr: &Expr, references: &mut BTreeSet<Column>) -> DfResult<()> {
     expr.apply(|e| {
         if let Expr::OuterReferenceColumn(_, column) = e {
-            found.insert(column.clone());
+            references.insert(column.clone());
         }
         Ok(TreeNodeRecursion::Continue)
     })?;
@@ -80,8 +80,8 @@ pub(super) fn is_correlated(expr: &Expr) -> bool {
 /// Substitutes the columns of an expression.
 pub(super) fn with_columns(expr: Expr, other: impl Fn(&Column) -> Option<Expr>) -> DfResult<Expr> {
     let changed = expr.rewrite_up(|e| {
-        let found = if let Expr::Column(column) = &e { other(column) } else { None };
-        Ok(found.map_or_else(|| Transformed::no(e), Transformed::yes))
+        let replacement = if let Expr::Column(column) = &e { other(column) } else { None };
+        Ok(replacement.map_or_else(|| Transformed::no(e), Transformed::yes))
     });
     changed.data()
 }
@@ -185,10 +185,10 @@ pub(super) fn columns(keys: &[Column]) -> impl Iterator<Item = Expr> + '_ {
 
 /// Builds a union and restores the qualified column names, which a union drops.
 pub(super) fn union_all<'a>(
-    each: Vec<Arc<LogicalPlan>>,
+    branches: Vec<Arc<LogicalPlan>>,
     names: impl Iterator<Item = &'a Column>,
 ) -> DfResult<LogicalPlan> {
-    let union = LogicalPlan::Union(Union::try_new_with_loose_types(each)?);
+    let union = LogicalPlan::Union(Union::try_new_with_loose_types(branches)?);
     let exprs =
         columns(&union.schema().columns()).zip(names).map(|(e, name)| named(e, name)).collect();
     projected(union, exprs)

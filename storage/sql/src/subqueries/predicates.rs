@@ -96,8 +96,8 @@ impl Unnest {
         let kind = if negated { JoinType::LeftAnti } else { JoinType::LeftSemi };
         let Some((left, op)) = compared else {
             if side.is_uncorrelated {
-                let found = has_rows(side.plan)?;
-                return filtered(input, vec![if negated { not(found) } else { found }]);
+                let exists = has_rows(side.plan)?;
+                return filtered(input, vec![if negated { not(exists) } else { exists }]);
             }
             return joined(input, side.plan, kind, side.on);
         };
@@ -141,7 +141,7 @@ impl Unnest {
         input: &mut LogicalPlan,
     ) -> DfResult<Expr> {
         let SubqueryPredicate { subquery, compared, negated } = test;
-        let apply_negation = |found: Expr| if negated { not(found) } else { found };
+        let apply_negation = |condition: Expr| if negated { not(condition) } else { condition };
         let Some((value, op)) = compared else {
             let side = self.side(input, subquery, false)?;
             return Ok(apply_negation(if side.is_uncorrelated {
@@ -155,17 +155,17 @@ impl Unnest {
         let right = value.unwrap_or_else(|| lit(ScalarValue::Null));
         let nulls = nulls(&left, input, &right, &plan);
         let meets = on.iter().cloned().chain([binary_expr(left, op, right)]).collect();
-        let found = self.mark(input, &plan, meets)?;
+        let has_match = self.mark(input, &plan, meets)?;
         let null = match nulls.iter().flatten().cloned().map(Expr::is_null).reduce(Expr::or) {
             None => None,
             Some(_) if is_uncorrelated => self.uncorrelated_null_check(&nulls, &plan)?,
             Some(null) => Some(self.mark(input, &plan, on.into_iter().chain([null]).collect())?),
         };
         Ok(apply_negation(match null {
-            Some(null) => when(found, lit(true))
+            Some(null) => when(has_match, lit(true))
                 .when(null, lit(ScalarValue::Boolean(None)))
                 .otherwise(lit(false))?,
-            None => found,
+            None => has_match,
         }))
     }
 
@@ -195,9 +195,9 @@ impl Unnest {
     ) -> DfResult<Expr> {
         // Each mark column needs a unique qualifier.
         let name = self.name();
-        let own = plan.schema().columns();
+        let inner_columns = plan.schema().columns();
         let renamed = |c: &Column| {
-            own.contains(c).then(|| Expr::Column(Column::new(Some(name.clone()), &c.name)))
+            inner_columns.contains(c).then(|| Expr::Column(Column::new(Some(name.clone()), &c.name)))
         };
         let on = on.into_iter().map(|e| with_columns(e, renamed)).collect::<DfResult<_>>()?;
         let left = std::mem::take(input);
@@ -273,13 +273,13 @@ impl Unnest {
         let mut keys = correlations(&on, plan.schema());
         keys.retain(|e| matches!(e, Expr::BinaryExpr(both) if both.op == Operator::Eq));
         value.iter_mut().try_for_each(|value| guard(value, &keys, plan.schema()))?;
-        let (mut on, own): (Vec<_>, Vec<_>) =
+        let (mut on, uncorrelated): (Vec<_>, Vec<_>) =
             after_correlation(on, plan.schema())?.into_iter().partition(is_correlated);
         let outer = self.outer(&plan, input, &[])?;
         let below = self.push_all(plan, &outer)?;
         // Keep outer references for now, because the plan may have columns with the same names.
         on.extend(below.same_row(outer.references()));
-        let plan = filtered(below.plan, own)?;
+        let plan = filtered(below.plan, uncorrelated)?;
 
         // Rename the columns to avoid conflicts with the left side.
         let name = self.name();
@@ -290,7 +290,7 @@ impl Unnest {
         columns.dedup();
         let new = |i: usize| Column::new(Some(name.clone()), format!("__{i}"));
         let renamed =
-            |c: &Column| columns.iter().position(|own| own == c).map(|i| Expr::Column(new(i)));
+            |c: &Column| columns.iter().position(|column| column == c).map(|i| Expr::Column(new(i)));
         let there = |expr: Expr| bind_outer(with_columns(expr, renamed)?, input.schema());
         let mut on = on.into_iter().map(there).collect::<DfResult<Vec<_>>>()?;
         let mut value = value.map(there).transpose()?;
@@ -328,7 +328,7 @@ fn nulls(left: &Expr, input: &LogicalPlan, right: &Expr, plan: &LogicalPlan) -> 
 pub(super) fn inline_projection(expr: Expr, projection: &Projection) -> DfResult<Expr> {
     let columns = projection.schema.columns();
     with_columns(expr, |c| {
-        let at = columns.iter().position(|own| own == c)?;
+        let at = columns.iter().position(|column| column == c)?;
         projection.expr.get(at).map(|e| e.clone().unalias())
     })
 }

@@ -44,10 +44,10 @@ impl Unnest {
             other => Ok(Transformed::no(other)),
         })?;
         let mut with_keys = |term: LogicalPlan| {
-            let own = term.schema().columns();
+            let term_columns = term.schema().columns();
             let pushed = self.push(term, outer)?;
             let renamed = columns(&pushed.keys).zip(&keys).map(|(value, key)| named(value, key));
-            projected(pushed.plan, columns(&own).chain(renamed).collect()).map(Arc::new)
+            projected(pushed.plan, columns(&term_columns).chain(renamed).collect()).map(Arc::new)
         };
         let first = with_keys(Arc::unwrap_or_clone(static_term))?;
         let step = with_keys(step.data)?;

@@ -60,25 +60,25 @@ impl Unnest {
                 *input = joined(std::mem::take(input), grouped.plan, JoinType::Left, on)?;
                 let names = schema.columns();
                 let value = with_columns(value, |c| {
-                    grouped.values.get(names.iter().position(|own| own == c)?).cloned()
+                    grouped.values.get(names.iter().position(|name| name == c)?).cloned()
                 })?;
                 bind_outer(value, input.schema())
             }
             plan => {
                 let outer = self.outer_per_row(&plan, input, std::slice::from_ref(&value))?;
                 let below = self.push_all(plan, &outer)?;
-                let found = Column::new(Some(self.name()), "__value");
+                let value_column = Column::new(Some(self.name()), "__value");
                 let value = outer.within(value, &below.keys)?;
                 let on = below.same_row(outer.columns());
                 let mut exprs: Vec<Expr> = below.keys.iter().cloned().map(Expr::Column).collect();
-                exprs.push(named(value, &found));
+                exprs.push(named(value, &value_column));
                 *input = joined(
                     std::mem::take(input),
                     projected(below.plan, exprs)?,
                     JoinType::Left,
                     on,
                 )?;
-                Ok(Expr::Column(found))
+                Ok(Expr::Column(value_column))
             }
         }
     }
@@ -169,8 +169,8 @@ pub(super) fn has_lateral(plan: &LogicalPlan) -> bool {
 /// Returns the values of a SELECT without FROM.
 fn select_list(plan: &LogicalPlan) -> Option<Vec<Expr>> {
     match plan {
-        LogicalPlan::EmptyRelation(one)
-            if one.produce_one_row && one.schema.fields().is_empty() =>
+        LogicalPlan::EmptyRelation(empty)
+            if empty.produce_one_row && empty.schema.fields().is_empty() =>
         {
             Some(Vec::new())
         }

@@ -38,7 +38,7 @@ fn mark_implicit(expr: &mut Expr, schema: &DFSchema) {
         Expr::Cast(cast)
             if !has_note
                 && element(cast.field.data_type()).is_numeric()
-                && cast.expr.get_type(schema).is_ok_and(|own| element(&own).is_numeric()) =>
+                && cast.expr.get_type(schema).is_ok_and(|source_type| element(&source_type).is_numeric()) =>
         {
             *expr = noted(take(&mut cast.expr), cast.field.data_type().clone(), notes::IMPLICIT);
         }
@@ -138,13 +138,13 @@ impl Pass {
     pub(super) fn set_operation(&mut self, mut join: Join) -> DfResult<Relation> {
         let left = self.plan(Arc::unwrap_or_clone(take(&mut join.left)))?;
         let right = self.plan(Arc::unwrap_or_clone(take(&mut join.right)))?;
-        let own = left.types.clone();
+        let left_types = left.types.clone();
         let (mut inputs, common) = self.aligned(vec![left, right])?;
         join.left = take(&mut inputs[0]);
         join.right = take(&mut inputs[1]);
-        let types = common.into_iter().zip(own).zip(join.left.schema().fields());
-        let types = types.map(|((common, own), field)| match own.held == *field.data_type() {
-            true if !common.kind.is_number() => own,
+        let types = common.into_iter().zip(left_types).zip(join.left.schema().fields());
+        let types = types.map(|((common, left_type), field)| match left_type.held == *field.data_type() {
+            true if !common.kind.is_number() => left_type,
             _ => common,
         });
         Ok(Relation { types: types.collect(), plan: LogicalPlan::Join(join).recompute_schema()? })
@@ -154,7 +154,7 @@ impl Pass {
     pub(super) fn work_table(&self, scan: &TableScan) -> Option<Relation> {
         let provider = source_as_provider(&scan.source).ok()?;
         let name = provider.downcast_ref::<CteWorkTable>()?.name();
-        self.recursions.iter().rfind(|(own, _)| own == name).map(|(_, rows)| rows.clone())
+        self.recursions.iter().rfind(|(recursion, _)| recursion == name).map(|(_, rows)| rows.clone())
     }
 
     /// Widens the columns of a recursive query until they hold the results of a step.
@@ -223,15 +223,15 @@ fn like(names: &DFSchema, types: &DFSchema) -> DfResult<DFSchemaRef> {
 }
 
 /// Returns the type of a recursive query's column, given that of the next step's result.
-fn widened(own: &Type, next: &Type) -> Type {
-    let kind = own.kind.max(next.kind);
-    let (kind, held) = match (own.element(), next.element()) {
-        _ if !own.kind.is_number() || !kind.is_number() => (own.kind, own.element().clone()),
+fn widened(current: &Type, next: &Type) -> Type {
+    let kind = current.kind.max(next.kind);
+    let (kind, element_type) = match (current.element(), next.element()) {
+        _ if !current.kind.is_number() || !kind.is_number() => (current.kind, current.element().clone()),
         (a, b) if a.is_integer() && b.is_integer() => (kind, DataType::Int64),
         (a, b) if a.is_floating() && a == b => (kind, a.clone()),
         (a, b) if a.is_floating() || b.is_floating() => (kind, DataType::Float64),
-        _ if next.scale() > own.scale() => (Kind::Numeric, UNCONSTRAINED),
-        _ => (kind, decimal(76, own.scale(), true)),
+        _ if next.scale() > current.scale() => (Kind::Numeric, UNCONSTRAINED),
+        _ => (kind, decimal(76, current.scale(), true)),
     };
-    Type::new(kind, with_element(&own.held, &held))
+    Type::new(kind, with_element(&current.held, &element_type))
 }

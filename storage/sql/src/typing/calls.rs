@@ -104,13 +104,13 @@ fn coerced(call: &Expr, args: &[Value]) -> DfResult<Vec<FieldRef>> {
 }
 
 /// Replaces the decimals of unknown scale in a struct or array, which JSON would pad.
-fn without_padding(own: &DataType) -> DataType {
+fn without_padding(data_type: &DataType) -> DataType {
     let inner = |field: &FieldRef| retyped(field, without_padding(field.data_type()));
-    match own {
+    match data_type {
         DataType::Struct(fields) => DataType::Struct(fields.iter().map(inner).collect()),
         DataType::List(item) => DataType::List(inner(item)),
-        _ if *own == UNCONSTRAINED => DataType::Float64,
-        _ => own.clone(),
+        _ if *data_type == UNCONSTRAINED => DataType::Float64,
+        _ => data_type.clone(),
     }
 }
 
@@ -197,14 +197,14 @@ impl Pass {
             }
         }
         if let ("min" | "max", Expr::WindowFunction(_), [span]) = (name, &call, &mut *args)
-            && let held @ DataType::Interval(_) = span.of.held.clone()
+            && let interval_type @ DataType::Interval(_) = span.of.held.clone()
         {
             // Arrow compares the months first, so 40 days would be less than a month.
-            let own = span.expr.clone();
-            let pair = r#struct(vec![LENGTH.call(vec![own.clone()]), own.clone()]);
-            span.expr = when(own.is_not_null(), pair).end()?;
+            let interval = span.expr.clone();
+            let pair = r#struct(vec![LENGTH.call(vec![interval.clone()]), interval.clone()]);
+            span.expr = when(interval.is_not_null(), pair).end()?;
             let extreme = get_field(assemble(call, operands, schema)?.expr, "c1");
-            return Ok(Value::new(extreme, Kind::Other, held));
+            return Ok(Value::new(extreme, Kind::Other, interval_type));
         }
         if name == "character_length" && args.iter().any(|arg| arg.of.held.is_binary()) {
             return assemble(OCTET_LENGTH.udf().call(vec![Expr::default()]), operands, schema);
@@ -251,8 +251,8 @@ impl Pass {
     /// Types the parameters among the arguments, and makes the conversions that Arrow gets wrong.
     fn follow_signature(&mut self, call: &Expr, args: &mut [Value]) -> DfResult<()> {
         let matters = |arg: &Value| {
-            let own = arg.of.element();
-            own.is_decimal() || own.is_floating() || matches!(arg.expr, Expr::Placeholder(_))
+            let element_type = arg.of.element();
+            element_type.is_decimal() || element_type.is_floating() || matches!(arg.expr, Expr::Placeholder(_))
         };
         if !args.iter().any(matters) {
             return Ok(());
@@ -284,8 +284,8 @@ fn average(call: Expr, operands: Vec<Value>, schema: &DFSchema) -> DfResult<Valu
     adapt("sum", &mut summed[0])?;
     let part = |function, operands| -> DfResult<Value> {
         let mut call = call.clone();
-        if let Some((own, _)) = aggregate(&mut call) {
-            *own = function;
+        if let Some((called, _)) = aggregate(&mut call) {
+            *called = function;
         }
         assemble(call, operands, schema)
     };

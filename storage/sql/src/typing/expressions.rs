@@ -63,8 +63,8 @@ impl Pass {
             Expr::Literal(value, _) => return Ok(Value::literal(value.clone())),
             Expr::Column(column) => scope.find(column),
             Expr::OuterReferenceColumn(field, column) => {
-                let found = self.outer.iter().rev().find_map(|scope| scope.find(column));
-                found.inspect(|of| {
+                let outer_type = self.outer.iter().rev().find_map(|scope| scope.find(column));
+                outer_type.inspect(|of| {
                     if of.kind.is_number()
                         || of.held.is_nested()
                         || self.times.has_changes && of.held.is_temporal()
@@ -281,9 +281,9 @@ impl Pass {
     /// Records the type of a value if it is a parameter.
     pub(super) fn infer(&mut self, value: &Value, of: &Type) {
         if let (Expr::Placeholder(parameter), true) = (&value.expr, of.kind != Kind::Unknown) {
-            let known = self.parameters.entry(parameter.id.clone()).or_insert_with(|| of.clone());
-            if of.kind.is_number() && of.kind > known.kind {
-                *known = of.clone();
+            let recorded = self.parameters.entry(parameter.id.clone()).or_insert_with(|| of.clone());
+            if of.kind.is_number() && of.kind > recorded.kind {
+                *recorded = of.clone();
             }
         }
     }

@@ -71,7 +71,7 @@ fn power(base: Value, exponent: Value) -> DfResult<Value> {
         n <= 2 || scale <= MAX_SCALE && base.whole() * n + scale <= 76
     };
     let constant = count.and_then(|n| base.as_number()?.power(n.try_into().ok()?));
-    let held = match (count, constant) {
+    let data_type = match (count, constant) {
         (Some(n @ 0..=76), _) if fits(n) => {
             decimal(base.whole() * n + 1, base.of.scale() * n, true)
         }
@@ -80,6 +80,6 @@ fn power(base: Value, exponent: Value) -> DfResult<Value> {
         }
         _ => Float64,
     };
-    let expr = decimals::POWER.returning(&held, vec![base.expr, exponent])?;
-    Ok(Value::new(expr, Kind::Numeric, held))
+    let expr = decimals::POWER.returning(&data_type, vec![base.expr, exponent])?;
+    Ok(Value::new(expr, Kind::Numeric, data_type))
 }

@@ -24,11 +24,11 @@ pub(super) fn arithmetic(mut a: Value, op: Operator, mut b: Value) -> DfResult<V
     let is_whole = a.of.held.is_integer() && b.of.held.is_integer();
     if is_whole && (op != Operator::Divide || kind.is_integer()) {
         let keeps = a.of.held == b.of.held && kind.is_integer() && a.of.held.is_signed_integer();
-        let held = if keeps { a.of.held.clone() } else { DataType::Int64 };
+        let data_type = if keeps { a.of.held.clone() } else { DataType::Int64 };
         return Ok(Value::new(
-            binary_expr(a.into_expr(&held)?, op, b.into_expr(&held)?),
+            binary_expr(a.into_expr(&data_type)?, op, b.into_expr(&data_type)?),
             kind,
-            held,
+            data_type,
         ));
     }
     if kind.is_numeric() && matches!(op, Operator::Plus | Operator::Minus | Operator::Modulo) {
@@ -51,10 +51,10 @@ pub(super) fn arithmetic(mut a: Value, op: Operator, mut b: Value) -> DfResult<V
     let whole = a.whole().max(b.whole());
     let scale = a.of.scale().max(b.of.scale());
     // DataFusion's simplifier changes the type of `x * 0` and the value of `x % 1`.
-    let (function, kind, held) = match op {
+    let (function, kind, data_type) = match op {
         Operator::Multiply => {
-            let held = decimal(a.whole() + b.whole(), a.of.scale() + b.of.scale(), is_wide);
-            (decimals::MULTIPLY, kind, held)
+            let data_type = decimal(a.whole() + b.whole(), a.of.scale() + b.of.scale(), is_wide);
+            (decimals::MULTIPLY, kind, data_type)
         }
         Operator::Divide => (decimals::DIVIDE, Kind::Numeric, UNCONSTRAINED),
         Operator::Modulo => (decimals::REMAINDER, kind, decimal(whole, scale, is_wide)),
@@ -70,15 +70,15 @@ pub(super) fn arithmetic(mut a: Value, op: Operator, mut b: Value) -> DfResult<V
                     _ => operand.convert(common.clone())?,
                 }
             }
-            let held = BinaryTypeCoercer::new(&a.of.held, &op, &b.of.held).get_result_type()?;
+            let data_type = BinaryTypeCoercer::new(&a.of.held, &op, &b.of.held).get_result_type()?;
             let mut sum = binary_expr(decimals::FIT.strip(a.expr), op, b.expr);
-            if matches!(held, DataType::Decimal128(38, _) | DataType::Decimal256(76, _)) {
+            if matches!(data_type, DataType::Decimal128(38, _) | DataType::Decimal256(76, _)) {
                 sum = decimals::FIT.call(vec![sum]);
             }
-            return Ok(Value::new(sum, kind, held));
+            return Ok(Value::new(sum, kind, data_type));
         }
     };
-    Ok(Value::new(function.returning(&held, vec![a.expr, b.expr])?, kind, held))
+    Ok(Value::new(function.returning(&data_type, vec![a.expr, b.expr])?, kind, data_type))
 }
 
 fn of_floats(a: Value, op: Operator, b: Value, kind: Kind) -> DfResult<Value> {
@@ -153,8 +153,8 @@ pub(super) fn written_cast(mut value: Value, to: &DataType) -> DfResult<Value> {
             let kind = if varies { Kind::Numeric } else { Kind::Decimal };
             return Ok(Value::new(value.expr, kind, value.of.held));
         }
-        let held = if value.of.held.is_null() { decimal(1, 0, false) } else { UNCONSTRAINED };
-        result = Type::of(with_element(to, &held));
+        let element_type = if value.of.held.is_null() { decimal(1, 0, false) } else { UNCONSTRAINED };
+        result = Type::of(with_element(to, &element_type));
     } else if is_number && target.is_decimal() {
         value.approximate(target)?;
     } else if is_number && target.is_numeric() {

@@ -21,8 +21,8 @@ const STORED_SCALE: i32 = 20;
 
 /// Returns whether a column's declared type can differ from the one that holds it.
 pub(super) fn may_differ(of: &Type) -> bool {
-    fn has_numbers(own: &DataType) -> bool {
-        own.is_numeric() || parts(own).iter().any(|part| has_numbers(part.data_type()))
+    fn has_numbers(data_type: &DataType) -> bool {
+        data_type.is_numeric() || parts(data_type).iter().any(|part| has_numbers(part.data_type()))
     }
     of.origin != Origin::Table && has_numbers(&of.held)
 }

@@ -33,7 +33,7 @@ pub(super) fn merged(inputs: &[Scope]) -> Scope {
     let mut schema = DFSchema::empty();
     inputs.iter().for_each(|input| schema.merge(&input.schema));
     let mut all = inputs.iter().flat_map(|input| input.schema.iter().zip(input.types.iter()));
-    let types = schema.iter().filter_map(|own| Some(all.find(|(name, _)| *name == own)?.1.clone()));
+    let types = schema.iter().filter_map(|column| Some(all.find(|(name, _)| *name == column)?.1.clone()));
     Scope { types: types.collect(), schema: Arc::new(schema) }
 }
 
@@ -60,11 +60,11 @@ fn position_of(call: &Expr, calls: &[Expr]) -> Option<usize> {
 
 fn scanned(scan: &TableScan) -> Vec<Type> {
     let column = |field: &arrow_schema::FieldRef| {
-        let own = Type::of_field(field);
+        let field_type = Type::of_field(field);
         let named = declared::of_scan(scan, field.name()).and_then(|of| Kind::named(of.pg_name()));
         let kind =
-            named.unwrap_or(if own.held == PLAIN_NUMERIC { Kind::Numeric } else { own.kind });
-        Type { kind, origin: Origin::Table, ..own }
+            named.unwrap_or(if field_type.held == PLAIN_NUMERIC { Kind::Numeric } else { field_type.kind });
+        Type { kind, origin: Origin::Table, ..field_type }
     };
     scan.projected_schema.fields().iter().map(column).collect()
 }
@@ -114,13 +114,13 @@ impl Pass {
             Some(Source::Input(input, at)) => inputs[*input].types.get(*at).cloned(),
             _ => None,
         };
-        let known: Vec<Option<Type>> = (0..names.fields().len()).map(type_of).collect();
+        let inferred: Vec<Option<Type>> = (0..names.fields().len()).map(type_of).collect();
         if self.changes != changes {
             plan = rebuild(plan, &names)?;
         }
-        let types = known.into_iter().zip(plan.schema().fields()).enumerate();
-        let types = types.map(|(at, (known, field))| {
-            known.unwrap_or_else(|| match sources(&plan, at).first() {
+        let types = inferred.into_iter().zip(plan.schema().fields()).enumerate();
+        let types = types.map(|(at, (inferred, field))| {
+            inferred.unwrap_or_else(|| match sources(&plan, at).first() {
                 Some(Source::Unnested(from)) if inputs[0].types[*from].kind != Kind::Other => {
                     Type::new(inputs[0].types[*from].kind, field.data_type().clone())
                 }
@@ -158,7 +158,7 @@ impl Pass {
         // A subquery in ORDER BY can read columns that are not selected.
         let hidden = self.selected_from.take().filter(|_| matches!(plan, LogicalPlan::Sort(_)));
         let plan = self.within(hidden.unwrap_or_else(|| merged(&[])), |pass| {
-            let mut one = |expr: Expr| -> DfResult<Transformed<Expr>> {
+            let mut retype = |expr: Expr| -> DfResult<Transformed<Expr>> {
                 let mut value = pass.whole_expression(&expr, &scope)?;
                 if is_filter {
                     pass.infer(&value, &Type::of(DataType::Boolean));
@@ -176,8 +176,8 @@ impl Pass {
                 Ok(Transformed::yes(value.expr))
             };
             plan.map_expressions(|expr| match expr {
-                Expr::GroupingSet(_) => expr.map_children(&mut one),
-                _ => one(expr),
+                Expr::GroupingSet(_) => expr.map_children(&mut retype),
+                _ => retype(expr),
             })
         })?;
         self.selected_from = matches!(plan.data, LogicalPlan::Projection(_)).then_some(scope);

@@ -57,7 +57,7 @@ pub(super) fn project(
     names: &DFSchema,
 ) -> DfResult<LogicalPlan> {
     let named = exprs.into_iter().zip(names.columns()).map(|(expr, name)| match &expr {
-        Expr::Column(own) if *own == name => expr,
+        Expr::Column(column) if *column == name => expr,
         _ => expr.alias_qualified(name.relation, name.name),
     });
     Projection::try_new(named.collect(), Arc::new(input)).map(LogicalPlan::Projection)

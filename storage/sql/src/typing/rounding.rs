@@ -36,7 +36,7 @@ pub(super) fn round(name: &str, mut value: Value, places: Option<Value>) -> DfRe
         "ceil" => decimals::CEIL,
         _ => decimals::FLOOR,
     };
-    let held = decimal(value.whole() + 1, scale, value.of.is_wide() && value.whole() > 38);
-    let expr = function.returning(&held, vec![value.expr, places.into_expr(&Int64)?])?;
-    Ok(Value::new(expr, kind, held))
+    let data_type = decimal(value.whole() + 1, scale, value.of.is_wide() && value.whole() > 38);
+    let expr = function.returning(&data_type, vec![value.expr, places.into_expr(&Int64)?])?;
+    Ok(Value::new(expr, kind, data_type))
 }

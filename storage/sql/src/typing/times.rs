@@ -33,8 +33,8 @@ fn hold(value: &mut Value, to: DataType) {
 impl Times {
     /// Converts the dates among timestamps, and the durations among intervals.
     pub(super) fn unify(&mut self, values: &mut [&mut Value], why: Purpose) {
-        let times = values.iter().map(|v| &v.of.held).filter(|own| matches!(own, Timestamp(..)));
-        let zone = times.map(|own| matches!(own, Timestamp(_, Some(_)))).max();
+        let times = values.iter().map(|v| &v.of.held).filter(|data_type| matches!(data_type, Timestamp(..)));
+        let zone = times.map(|data_type| matches!(data_type, Timestamp(_, Some(_)))).max();
         let has_interval = values.iter().any(|value| value.of.held == INTERVAL);
         for value in values {
             match (&value.of.held, zone) {
@@ -104,6 +104,6 @@ pub(super) fn to_declared(value: &mut Value, declared: &DataType, to: ResultType
         (Interval(_), Duration(unit)) if is_arrow => Duration(*unit),
         _ => return,
     };
-    let held = with_element(&value.of.held, &wanted);
-    hold(value, held);
+    let data_type = with_element(&value.of.held, &wanted);
+    hold(value, data_type);
 }

@@ -49,7 +49,7 @@ impl Kind {
             "numeric" => Some(Self::Numeric),
             "float4" => Some(Self::Float4),
             name if name.starts_with("varchar(") => Some(Self::Named("varchar")),
-            name => NAMES.into_iter().find(|known| *known == name).map(Self::Named),
+            name => NAMES.into_iter().find(|listed| *listed == name).map(Self::Named),
         }
     }
 
@@ -114,17 +114,17 @@ impl Type {
             DataType::Date32 => Kind::Date,
             DataType::Timestamp(_, None) => Kind::Timestamp,
             DataType::Timestamp(..) => Kind::Timestamptz,
-            own if *own == UNCONSTRAINED => Kind::Numeric,
-            own if own.is_decimal() => Kind::Decimal,
+            data_type if *data_type == UNCONSTRAINED => Kind::Numeric,
+            data_type if data_type.is_decimal() => Kind::Decimal,
             _ => Kind::Other,
         };
         Self::new(kind, held)
     }
 
     pub(super) fn of_field(field: &Field) -> Self {
-        let own = Self::of(field.data_type().clone());
+        let plain = Self::of(field.data_type().clone());
         let named = field.metadata().get(PG_TYPE).and_then(|name| Kind::named(name));
-        Self { kind: named.unwrap_or(own.kind), ..own }
+        Self { kind: named.unwrap_or(plain.kind), ..plain }
     }
 
     pub(super) fn element(&self) -> &DataType {
@@ -159,8 +159,8 @@ impl Type {
 }
 
 /// Returns the type of an array's innermost elements, or the type itself.
-pub(super) fn element(own: &DataType) -> &DataType {
-    match own {
+pub(super) fn element(data_type: &DataType) -> &DataType {
+    match data_type {
         DataType::List(item) | DataType::LargeList(item) | DataType::FixedSizeList(item, _) => {
             element(item.data_type())
         }
@@ -169,9 +169,9 @@ pub(super) fn element(own: &DataType) -> &DataType {
 }
 
 /// Replaces what [`element`] returns.
-pub(super) fn with_element(own: &DataType, new: &DataType) -> DataType {
+pub(super) fn with_element(data_type: &DataType, new: &DataType) -> DataType {
     let inner = |item: &FieldRef| retyped(item, with_element(item.data_type(), new));
-    match own {
+    match data_type {
         DataType::List(item) => DataType::List(inner(item)),
         DataType::LargeList(item) => DataType::LargeList(inner(item)),
         DataType::FixedSizeList(item, length) => DataType::FixedSizeList(inner(item), *length),

@@ -37,8 +37,8 @@ impl Value {
             }
             other => (Type::of(other.data_type()).kind, None),
         };
-        let held = value.data_type();
-        digits.and_then(|d| Self::decimal(&d)).unwrap_or_else(|| Self::new(lit(value), kind, held))
+        let data_type = value.data_type();
+        digits.and_then(|d| Self::decimal(&d)).unwrap_or_else(|| Self::new(lit(value), kind, data_type))
     }
 
     /// Reads a `numeric` literal.
@@ -142,8 +142,8 @@ impl Value {
     /// Holds a number as a decimal, of whatever scale it needs.
     pub(super) fn make_decimal(&mut self) -> DfResult<()> {
         match self.of.element() {
-            own if own.is_floating() => self.approximate(&UNCONSTRAINED),
-            own if own.is_integer() => self.hold_as(&decimal(self.whole(), 0, false)),
+            data_type if data_type.is_floating() => self.approximate(&UNCONSTRAINED),
+            data_type if data_type.is_integer() => self.hold_as(&decimal(self.whole(), 0, false)),
             _ => Ok(()),
         }
     }
@@ -215,37 +215,37 @@ fn unify_numbers(values: &mut [&mut Value], purpose: Purpose) -> DfResult<Type> 
     if purpose == Purpose::Comparison {
         keep_column(values)?;
     }
-    let known: Vec<&Value> =
+    let numbers: Vec<&Value> =
         values.iter().map(|v| &**v).filter(|v| v.of.kind.is_number()).collect();
-    let most = |of: fn(&Value) -> i32| known.iter().map(|value| of(value)).max().unwrap_or(0);
-    let mut kind = known.iter().map(|value| value.of.kind).max().unwrap_or_default();
-    let element = if known.iter().all(|value| value.of.element() == known[0].of.element()) {
-        known[0].of.element().clone()
-    } else if known.iter().all(|value| value.of.element().is_integer()) {
+    let most = |of: fn(&Value) -> i32| numbers.iter().map(|value| of(value)).max().unwrap_or(0);
+    let mut kind = numbers.iter().map(|value| value.of.kind).max().unwrap_or_default();
+    let element = if numbers.iter().all(|value| value.of.element() == numbers[0].of.element()) {
+        numbers[0].of.element().clone()
+    } else if numbers.iter().all(|value| value.of.element().is_integer()) {
         if purpose == Purpose::Comparison {
             return Ok(Type::new(kind, DataType::Int64));
         }
         DataType::Int64
-    } else if known.iter().all(|value| value.of.kind == Kind::Float4) {
+    } else if numbers.iter().all(|value| value.of.kind == Kind::Float4) {
         DataType::Float32
-    } else if kind.is_float() || known.iter().any(|value| value.of.element().is_floating()) {
+    } else if kind.is_float() || numbers.iter().any(|value| value.of.element().is_floating()) {
         DataType::Float64
     } else {
         let scale = most(|value| value.of.scale());
         let (longest, shorter): (Vec<&Value>, Vec<&Value>) =
-            known.iter().copied().partition(|value| value.of.scale() == scale);
+            numbers.iter().copied().partition(|value| value.of.scale() == scale);
         if !shorter.is_empty() && longest.iter().all(|value| value.of.origin == Origin::Literal) {
             kind = Kind::Numeric;
         }
-        decimal(most(Value::whole), scale, known.iter().any(|value| value.of.is_wide()))
+        decimal(most(Value::whole), scale, numbers.iter().any(|value| value.of.is_wide()))
     };
-    let shared = known.iter().all(|value| value.of.origin == Origin::Literal);
+    let shared = numbers.iter().all(|value| value.of.origin == Origin::Literal);
     let origin = if shared { Origin::Literal } else { Origin::Other };
-    let held = with_element(&known[0].of.held, &element);
+    let data_type = with_element(&numbers[0].of.held, &element);
     // Otherwise `sqrt(0.01) + 0.2` would differ from `0.3`.
     let shortens = purpose == Purpose::Comparison
         && kind.is_numeric()
-        && known.iter().any(|v| v.of.held.is_floating() && v.expr.as_literal().is_none());
+        && numbers.iter().any(|v| v.of.held.is_floating() && v.expr.as_literal().is_none());
     for value in values {
         // An untyped NULL may stand for an array or for an element.
         if !value.of.held.is_null() {
@@ -255,14 +255,14 @@ fn unify_numbers(values: &mut [&mut Value], purpose: Purpose) -> DfResult<Type> 
             value.expr = SHORTEN.call(vec![take(&mut value.expr)]);
         }
     }
-    Ok(Type { kind, held, origin })
+    Ok(Type { kind, held: data_type, origin })
 }
 
 /// Gives literals the type of the column that they are compared with, so that it prunes files.
 fn keep_column(values: &mut [&mut Value]) -> DfResult<()> {
     let column = values.iter().find(|value| value.of.origin == Origin::Table);
-    let Some(own) = column.map(|column| column.of.held.clone()) else { return Ok(()) };
-    let Some((precision, scale)) = dimensions(&own) else { return Ok(()) };
+    let Some(column_type) = column.map(|column| column.of.held.clone()) else { return Ok(()) };
+    let Some((precision, scale)) = dimensions(&column_type) else { return Ok(()) };
     for value in values.iter_mut().filter(|value| !value.of.held.is_integer()) {
         if let Some(ScalarValue::Float64(Some(x))) = value.expr.as_literal() {
             // Floats distinguish all decimals of 15 digits.
@@ -273,9 +273,9 @@ fn keep_column(values: &mut [&mut Value]) -> DfResult<()> {
         }
         if value.as_number().is_some_and(|number| number.ends_within(scale))
             && value.whole() < precision - scale
-            && (own.is_decimal() || own == DataType::Int64)
+            && (column_type.is_decimal() || column_type == DataType::Int64)
         {
-            value.convert(own.clone())?;
+            value.convert(column_type.clone())?;
         }
     }
     Ok(())

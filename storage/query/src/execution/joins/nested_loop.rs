@@ -172,16 +172,16 @@ impl Task {
         let rows: Batches = execute_stream(Arc::clone(left), Arc::clone(&self.context))?.boxed();
         let mut rest = sliced(rows, self.limit);
         let Block { batches, memory } = Block::fill(&mut rest, self.limit, &self.context).await?;
-        let held: Batches = stream::iter(batches).map(Ok).boxed();
+        let buffered: Batches = stream::iter(batches).map(Ok).boxed();
         if Pin::new(&mut rest).peek().await.is_none() {
             let probes = (0..self.partitions).map(|partition| self.right_rows(partition)).collect();
-            let inputs = vec![Once::plan(vec![held], left)?, Once::plan(probes, right)?];
+            let inputs = vec![Once::plan(vec![buffered], left)?, Once::plan(probes, right)?];
             let join = Arc::clone(&self.join).with_new_children(inputs)?;
             return Ok(Inputs::Held { join, _memory: memory });
         }
         // The held rows are written first, and the input may need their memory to continue.
         drop(memory);
-        let rows: Batches = held.chain(rest).boxed();
+        let rows: Batches = buffered.chain(rest).boxed();
         let left = self.spill(rows, left.schema()).await?;
         if !matches!(self.join.join_type(), Left | LeftSemi | LeftAnti | LeftMark | Full) {
             return Ok(Inputs::Left(left));
@@ -263,10 +263,10 @@ impl Task {
 
     /// Returns this partition's batches of a file, and any error.
     fn share(&self, file: &Spilled) -> Batches {
-        let own = self.partition;
+        let partition = self.partition;
         let all = self.partitions;
         let keep = move |(at, batch): (usize, DfResult<RecordBatch>)| {
-            future::ready((at % all == own || batch.is_err()).then_some(batch))
+            future::ready((at % all == partition || batch.is_err()).then_some(batch))
         };
         file.batches().enumerate().filter_map(keep).boxed()
     }

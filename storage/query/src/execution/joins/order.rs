@@ -92,7 +92,7 @@ impl Input {
     }
 
     fn column(&self, id: usize) -> DfResult<PhysicalExprRef> {
-        let index = self.ids.iter().position(|own| *own == id);
+        let index = self.ids.iter().position(|listed_id| *listed_id == id);
         let index = index.ok_or_else(|| internal_datafusion_err!("a join lost column {id}"))?;
         Ok(Arc::new(Column::new(self.plan.schema().field(index).name(), index)))
     }

@@ -196,7 +196,7 @@ impl Stage {
         for (at, state) in table.states.iter_mut().enumerate() {
             let values = evaluate(&self.arguments[at])?;
             let accumulator = match state {
-                State::Accumulator(own) if self.is_partial() => own,
+                State::Accumulator(existing) if self.is_partial() => existing,
                 _ => {
                     state.merge(&values, &table.assigned, count)?;
                     continue;

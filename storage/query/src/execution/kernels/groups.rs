@@ -172,9 +172,9 @@ impl ShortKeys {
             return Ok(());
         }
         let missed = UInt64Array::from(missed);
-        let mut found = Vec::new();
-        hashed.intern(&take_arrays(keys, &missed, None)?, &mut found)?;
-        for (row, group) in missed.values().iter().zip(found) {
+        let mut missed_groups = Vec::new();
+        hashed.intern(&take_arrays(keys, &missed, None)?, &mut missed_groups)?;
+        for (row, group) in missed.values().iter().zip(missed_groups) {
             let key = self.packed[*row as usize];
             groups[*row as usize] = group;
             self.entries[Self::position(key)] = Entry { key, group };

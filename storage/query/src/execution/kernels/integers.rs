@@ -49,13 +49,13 @@ impl Integers {
         }
         groups.resize(keys.len(), 0);
         if let Some(mut paged) = self.paged.take()
-            && self.each_row(keys, groups, |own, key| paged.group(key, &mut own.keys)).is_some()
+            && self.each_row(keys, groups, |integers, key| paged.group(key, &mut integers.keys)).is_some()
         {
             self.paged = Some(paged);
             return Some(());
         }
-        self.each_row(keys, groups, |own, key| {
-            Some(own.sparse.group(key, &mut own.keys, own.null_group))
+        self.each_row(keys, groups, |integers, key| {
+            Some(integers.sparse.group(key, &mut integers.keys, integers.null_group))
         })
     }
 
@@ -109,14 +109,14 @@ impl Paged {
         self.pages.len() * PAGE_KEYS * size_of::<u32>()
     }
 
-    /// Returns a key's position in `known`, where it is appended if it is new, or `None` if the
-    /// keys are too far apart.
+    /// Returns a key's position in `group_keys`, where it is appended if it is new, or `None` if
+    /// the keys are too far apart.
     #[inline]
-    fn group(&mut self, key: i64, known: &mut Blocks<i64>) -> Option<usize> {
+    fn group(&mut self, key: i64, group_keys: &mut Blocks<i64>) -> Option<usize> {
         let number = key as u64 / PAGE_KEYS as u64;
         let position = &mut self.directory[number as usize % PAGES];
         if *position == 0 {
-            if self.pages.len() * PAGE_KEYS >= FREE_SLOTS + SLOTS_PER_GROUP * known.count() {
+            if self.pages.len() * PAGE_KEYS >= FREE_SLOTS + SLOTS_PER_GROUP * group_keys.count() {
                 return None;
             }
             self.pages.push(Page { number, slots: vec![0; PAGE_KEYS] });
@@ -128,8 +128,8 @@ impl Paged {
         }
         let slot = &mut page.slots[key as usize % PAGE_KEYS];
         if *slot == 0 {
-            known.push(key);
-            *slot = known.count() as u32;
+            group_keys.push(key);
+            *slot = group_keys.count() as u32;
         }
         Some(*slot as usize - 1)
     }

@@ -72,7 +72,7 @@ fn is_cheap(condition: &PhysicalExprRef, input: &Schema) -> bool {
     use Operator::{Eq, Gt, GtEq, Lt, LtEq, NotEq};
     let is_plain = |operand: &PhysicalExprRef| {
         (operand.is::<Column>() || operand.is::<Literal>())
-            && operand.data_type(input).is_ok_and(|own| own.is_primitive())
+            && operand.data_type(input).is_ok_and(|data_type| data_type.is_primitive())
     };
     condition.downcast_ref::<BinaryExpr>().is_some_and(|test| {
         matches!(test.op(), Eq | NotEq | Lt | LtEq | Gt | GtEq)

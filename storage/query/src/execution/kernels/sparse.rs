@@ -32,38 +32,38 @@ impl Sparse {
         self.slots.capacity() * size_of::<u32>()
     }
 
-    /// Returns a key's position in `known`, where it is appended if it is new. The value at the
-    /// position `null` is not a key.
+    /// Returns a key's position in `group_keys`, where it is appended if it is new. The value at
+    /// the position `null` is not a key.
     #[inline]
-    pub fn group(&mut self, key: i64, known: &mut Blocks<i64>, null: Option<usize>) -> usize {
-        if 2 * known.count() >= self.slots.len() {
-            self.grow(known, null);
+    pub fn group(&mut self, key: i64, group_keys: &mut Blocks<i64>, null: Option<usize>) -> usize {
+        if 2 * group_keys.count() >= self.slots.len() {
+            self.grow(group_keys, null);
         }
-        let group = self.find_or_insert(key, known, known.count());
-        if group == known.count() {
-            known.push(key);
+        let group = self.find_or_insert(key, group_keys, group_keys.count());
+        if group == group_keys.count() {
+            group_keys.push(key);
         }
         group
     }
 
     #[cold]
-    fn grow(&mut self, known: &Blocks<i64>, null: Option<usize>) {
-        let needed = (2 * known.count() + 1).next_power_of_two();
+    fn grow(&mut self, group_keys: &Blocks<i64>, null: Option<usize>) {
+        let needed = (2 * group_keys.count() + 1).next_power_of_two();
         let slots = needed.max(GROWTH * self.slots.len()).max(MIN_SLOTS);
         // Releases the old slots first. Zeroed pages would fault when read and again when written.
         self.slots.clear();
         self.slots.shrink_to_fit();
         self.slots.resize(slots, 0);
-        for (group, key) in known.values().enumerate() {
+        for (group, key) in group_keys.values().enumerate() {
             if Some(group) != null {
-                self.find_or_insert(key, known, group);
+                self.find_or_insert(key, group_keys, group);
             }
         }
     }
 
     /// A new key gets the group `next`.
     #[inline]
-    fn find_or_insert(&mut self, key: i64, known: &Blocks<i64>, next: usize) -> usize {
+    fn find_or_insert(&mut self, key: i64, group_keys: &Blocks<i64>, next: usize) -> usize {
         const GOLDEN: u64 = 0x9E37_79B9_7F4A_7C15;
         let product = u128::from(key as u64 ^ self.seed) * u128::from(GOLDEN);
         let folded = (product >> 64) as u64 ^ product as u64;
@@ -77,7 +77,7 @@ impl Sparse {
                 return next;
             }
             let group = (*slot & mask) as usize - 1;
-            if (*slot ^ hash) <= mask && known[group] == key {
+            if (*slot ^ hash) <= mask && group_keys[group] == key {
                 return group;
             }
             at = (at + 1) & mask;

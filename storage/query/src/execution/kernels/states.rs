@@ -36,12 +36,12 @@ impl State {
 
     /// Returns whether the partial stage can pass a row on as a group of its own.
     pub fn converts_rows(&self) -> bool {
-        matches!(self, Self::Accumulator(own) if own.supports_convert_to_state())
+        matches!(self, Self::Accumulator(accumulator) if accumulator.supports_convert_to_state())
     }
 
     pub fn bytes(&self) -> usize {
         match self {
-            Self::Accumulator(own) => own.size(),
+            Self::Accumulator(accumulator) => accumulator.size(),
             Self::Integers(sums) => sums.bytes(),
             Self::Decimals(sums) => sums.bytes(),
         }
@@ -50,7 +50,7 @@ impl State {
     /// Adds partial states. There are now `count` groups, and each new one occurs in `groups`.
     pub fn merge(&mut self, states: &[ArrayRef], groups: &[usize], count: usize) -> DfResult<()> {
         match self {
-            Self::Accumulator(own) => own.merge_batch(states, groups, None, count),
+            Self::Accumulator(accumulator) => accumulator.merge_batch(states, groups, None, count),
             Self::Integers(sums) => sums.add(states[0].as_primitive(), groups, count),
             Self::Decimals(sums) => sums.add(states[0].as_primitive(), groups, count),
         }
@@ -59,10 +59,10 @@ impl State {
     /// Returns the intermediate states or the results.
     pub fn into_columns(self, as_states: bool) -> DfResult<Vec<Column>> {
         Ok(match self {
-            Self::Accumulator(mut own) if as_states => {
-                own.state(EmitTo::All)?.iter().map(divide).collect()
+            Self::Accumulator(mut accumulator) if as_states => {
+                accumulator.state(EmitTo::All)?.iter().map(divide).collect()
             }
-            Self::Accumulator(mut own) => vec![divide(&own.evaluate(EmitTo::All)?)],
+            Self::Accumulator(mut accumulator) => vec![divide(&accumulator.evaluate(EmitTo::All)?)],
             Self::Integers(sums) => vec![sums.into_column(as_states)?],
             Self::Decimals(sums) => vec![sums.into_column(as_states)?],
         })
@@ -196,9 +196,9 @@ mod tests {
     fn sums_in_blocks_equal_those_of_the_accumulator() {
         for of in [DataType::Int64, DataType::Decimal128(38, 2)] {
             for as_states in [false, true] {
-                let found = merged(&of, true, as_states);
-                assert!(found[0][1].null_count() > 0);
-                assert!(found == merged(&of, false, as_states), "{of}");
+                let actual = merged(&of, true, as_states);
+                assert!(actual[0][1].null_count() > 0);
+                assert!(actual == merged(&of, false, as_states), "{of}");
             }
         }
     }

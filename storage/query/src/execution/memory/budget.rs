@@ -25,9 +25,9 @@ pub(crate) const NODE_LIMIT_PREFIX: &str = "queries of all tenants";
 /// Minimum time between cancellations for excess spill.
 const CANCEL_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Returns whether a tenant's usage `own` is within its share. `all` includes `own`.
-fn is_fair(own: u64, all: u64, limit: u64) -> bool {
-    own <= limit.saturating_sub(all).saturating_mul(2)
+/// Returns whether a tenant's usage is within its share. `all` includes `tenant_bytes`.
+fn is_fair(tenant_bytes: u64, all: u64, limit: u64) -> bool {
+    tenant_bytes <= limit.saturating_sub(all).saturating_mul(2)
 }
 
 /// The node's query memory budget.
@@ -89,36 +89,36 @@ impl Share {
 /// A tenant's memory pool that also charges the node's budget.
 #[derive(Debug)]
 pub(crate) struct Shared<P> {
-    pub own: P,
+    pub pool: P,
     pub share: Arc<Share>,
 }
 
 impl<P: fmt::Display> fmt::Display for Shared<P> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.own.fmt(f)
+        self.pool.fmt(f)
     }
 }
 
 impl<P: MemoryPool> MemoryPool for Shared<P> {
     fn name(&self) -> &str {
-        self.own.name()
+        self.pool.name()
     }
 
     fn register(&self, consumer: &MemoryConsumer) {
-        self.own.register(consumer);
+        self.pool.register(consumer);
     }
 
     fn unregister(&self, consumer: &MemoryConsumer) {
-        self.own.unregister(consumer);
+        self.pool.unregister(consumer);
     }
 
     fn grow(&self, reservation: &MemoryReservation, additional: usize) {
         self.share.take(additional as u64);
-        self.own.grow(reservation, additional);
+        self.pool.grow(reservation, additional);
     }
 
     fn shrink(&self, reservation: &MemoryReservation, shrink: usize) {
-        self.own.shrink(reservation, shrink);
+        self.pool.shrink(reservation, shrink);
         self.share.release(shrink as u64);
     }
 
@@ -130,17 +130,17 @@ impl<P: MemoryPool> MemoryPool for Shared<P> {
              {additional} more"
             );
         }
-        self.own
+        self.pool
             .try_grow(reservation, additional)
             .inspect_err(|_| self.share.release(additional as u64))
     }
 
     fn reserved(&self) -> usize {
-        self.own.reserved()
+        self.pool.reserved()
     }
 
     fn memory_limit(&self) -> MemoryLimit {
-        self.own.memory_limit()
+        self.pool.memory_limit()
     }
 }
 
@@ -170,9 +170,9 @@ impl Disk {
     }
 
     /// Registers a tenant's disk manager.
-    pub fn share(self: &Arc<Self>, own: &Arc<DiskManager>) -> DiskShare {
-        self.tenants.lock().push(Arc::downgrade(own));
-        DiskShare { of: Arc::clone(self), own: Arc::clone(own) }
+    pub fn share(self: &Arc<Self>, tenant_disk: &Arc<DiskManager>) -> DiskShare {
+        self.tenants.lock().push(Arc::downgrade(tenant_disk));
+        DiskShare { of: Arc::clone(self), tenant_disk: Arc::clone(tenant_disk) }
     }
 }
 
@@ -181,18 +181,18 @@ impl Disk {
 #[derive(Clone, Debug)]
 pub(crate) struct DiskShare {
     of: Arc<Disk>,
-    own: Arc<DiskManager>,
+    tenant_disk: Arc<DiskManager>,
 }
 
 impl DiskShare {
     /// Fails if the tenant exceeds its share.
     pub fn check(&self) -> Result<(), Error> {
-        let own = self.own.used_disk_space();
-        if own == 0 {
+        let tenant_bytes = self.tenant_disk.used_disk_space();
+        if tenant_bytes == 0 {
             return Ok(());
         }
         let (all, limit) = self.of.used();
-        if is_fair(own, all, limit) {
+        if is_fair(tenant_bytes, all, limit) {
             return Ok(());
         }
         let mut ended = self.of.ended.lock();
@@ -202,7 +202,7 @@ impl DiskShare {
         *ended = Some(Instant::now());
         let message = format!(
             "the query was cancelled because its tenant spilled too much data to disk ({all} \
-             of {limit} bytes are in use, {own} by this tenant); filter or aggregate more, try \
+             of {limit} bytes are in use, {tenant_bytes} by this tenant); filter or aggregate more, try \
              again later, or increase flight.spill_bytes"
         );
         Err(Error::new(ErrorCode::ResourceExhausted, message))
@@ -224,7 +224,7 @@ mod tests {
     /// Creates a reservation in a new pool with no tenant limit.
     fn greedy(memory: &Arc<Memory>) -> MemoryReservation {
         let pool: Arc<dyn MemoryPool> =
-            Arc::new(Shared { own: GreedyMemoryPool::new(usize::MAX), share: Share::new(memory) });
+            Arc::new(Shared { pool: GreedyMemoryPool::new(usize::MAX), share: Share::new(memory) });
         MemoryConsumer::new("query").register(&pool)
     }
 
@@ -249,13 +249,13 @@ mod tests {
     fn exceeding_the_tenant_limit_does_not_leak_node_memory() {
         let memory = Memory::new(1_000);
         let pool: Arc<dyn MemoryPool> =
-            Arc::new(Shared { own: GreedyMemoryPool::new(100), share: Share::new(&memory) });
-        let own = MemoryConsumer::new("query").register(&pool);
-        own.try_grow(100).unwrap();
-        assert!(own.try_grow(1).is_err());
+            Arc::new(Shared { pool: GreedyMemoryPool::new(100), share: Share::new(&memory) });
+        let reservation = MemoryConsumer::new("query").register(&pool);
+        reservation.try_grow(100).unwrap();
+        assert!(reservation.try_grow(1).is_err());
         assert_eq!(memory.used().0, 100);
         // Infallible reservations are also counted.
-        own.grow(900);
+        reservation.grow(900);
         assert_eq!((memory.used().0, greedy(&memory).try_grow(1).is_ok()), (1_000, false));
     }
 

@@ -21,9 +21,9 @@ const CHARACTER: f64 = 4.0;
 
 /// Returns the maximum output size of a call in bytes.
 pub(super) fn output_bytes(name: &str, args: &[ColumnarValue], rows: usize) -> DfResult<f64> {
-    let given: Vec<f64> = args.iter().map(|a| bytes(a, rows)).collect::<DfResult<_>>()?;
-    let first: f64 = given.first().copied().unwrap_or(0.0);
-    let all: f64 = given.iter().sum();
+    let argument_bytes: Vec<f64> = args.iter().map(|a| bytes(a, rows)).collect::<DfResult<_>>()?;
+    let first: f64 = argument_bytes.first().copied().unwrap_or(0.0);
+    let all: f64 = argument_bytes.iter().sum();
     Ok(match name {
         "levenshtein" => 0.0,
         "encode" => first * 2.0,
@@ -86,7 +86,7 @@ fn by_row(name: &str, args: &[ColumnarValue], rows: usize) -> DfResult<f64> {
         ("range" | "generate_series", _) => (of(0, numbers)?, of(1, numbers)?, of(2, numbers)?),
         _ => (of(0, lengths)?, of(1, lengths)?, of(2, lengths)?),
     };
-    let one: fn(f64, f64, f64) -> f64 = match name {
+    let row_bytes: fn(f64, f64, f64) -> f64 = match name {
         "repeat" => |text, times, _| text * times,
         "lpad" | "rpad" => |_, wanted, _| wanted * CHARACTER,
         "array_repeat" | "array_resize" => |value, times, _| value.max(VALUE) * times,
@@ -96,7 +96,7 @@ fn by_row(name: &str, args: &[ColumnarValue], rows: usize) -> DfResult<f64> {
         "regexp_replace" => |text, _, to| (text + 1.0) * to,
         _ => |from, to, step| (to - from).abs() / step.abs().max(1.0) * 8.0,
     };
-    Ok((0..rows).map(|row| one(first.at(row), second.at(row), third.at(row)).max(0.0)).sum())
+    Ok((0..rows).map(|row| row_bytes(first.at(row), second.at(row), third.at(row)).max(0.0)).sum())
 }
 
 type Kind = fn(&ArrayRef) -> DfResult<ArrayRef>;
@@ -149,7 +149,7 @@ fn leaves(values: &ArrayRef) -> DfResult<ArrayRef> {
 
 /// Returns the size of each value in bytes.
 fn widths(values: &ArrayRef) -> DfResult<ArrayRef> {
-    let each = match values.data_type() {
+    let element_bytes = match values.data_type() {
         DataType::Utf8 | DataType::LargeUtf8 | DataType::Utf8View => 1.0,
         DataType::List(_) => {
             let elements = widths(values.as_list::<i32>().values())?;
@@ -163,7 +163,7 @@ fn widths(values: &ArrayRef) -> DfResult<ArrayRef> {
     };
     let lengths = cast(&lengths(values)?, &DataType::Float64)?;
     Ok(Arc::new(
-        lengths.as_primitive::<Float64Type>().unary::<_, Float64Type>(|n| n.mul_add(each, VALUE)),
+        lengths.as_primitive::<Float64Type>().unary::<_, Float64Type>(|n| n.mul_add(element_bytes, VALUE)),
     ))
 }
 

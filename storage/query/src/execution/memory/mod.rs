@@ -103,7 +103,7 @@ pub(crate) fn bind(
     share: Arc<Share>,
 ) -> DfResult<Arc<ScalarUDF>> {
     let pool: Arc<dyn MemoryPool> =
-        Arc::new(Shared { own: GreedyMemoryPool::new(memory), share: Arc::clone(&share) });
+        Arc::new(Shared { pool: GreedyMemoryPool::new(memory), share: Arc::clone(&share) });
     state.register_udf(Arc::new(joined::Concat::default().into()))?;
     let mut bounds = HashMap::new();
     for name in FUNCTIONS {

@@ -113,18 +113,18 @@ impl<P: MemoryPool> MemoryPool for SortPool<P> {
     }
 
     fn try_grow(&self, reservation: &MemoryReservation, additional: usize) -> DfResult<()> {
-        let held = reservation.size();
+        let reserved = reservation.size();
         let is_required = match Stage::of(reservation.consumer()) {
             None => false,
-            Some(Stage::Buffer) => held == 0 || held + additional <= MIN_BUFFER,
+            Some(Stage::Buffer) => reserved == 0 || reserved + additional <= MIN_BUFFER,
             Some(Stage::MergePartitions) => true,
             Some(Stage::MergeRuns) => {
                 let merges = self.merges.lock();
                 let merge = merges.get(&reservation.consumer().id()).copied().unwrap_or_default();
                 // Only a merge of buffered batches has several reservations.
-                let is_required = held < merge.bytes || merge.grants < MIN_FILES;
+                let is_required = reserved < merge.bytes || merge.grants < MIN_FILES;
                 // A merge opens files until it is refused, which would starve its readers.
-                if !is_required && held + additional > self.limit / (merges.len() + 1) {
+                if !is_required && reserved + additional > self.limit / (merges.len() + 1) {
                     return resources_err!("the merge has reached its share of the memory");
                 }
                 is_required

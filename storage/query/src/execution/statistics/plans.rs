@@ -33,15 +33,15 @@ pub(crate) struct Estimator {
 impl Estimator {
     pub fn estimate(&mut self, plan: &Arc<dyn ExecutionPlan>) -> Estimate {
         let address = Arc::as_ptr(plan).addr();
-        if let Some((_, known)) = self.known.get(&address) {
-            return known.clone();
+        if let Some((_, cached)) = self.known.get(&address) {
+            return cached.clone();
         }
         let inputs: Vec<_> = plan.children().into_iter().map(|c| self.estimate(c)).collect();
         let Estimate { rows, columns } = of_operator(plan, &inputs);
         let rows = rows.min(plan.fetch().unwrap_or(usize::MAX) as f64).max(1.0);
         // Windows and aggregates append columns.
         let mut estimate = Estimate::unknown(&plan.schema(), rows);
-        estimate.columns.iter_mut().zip(columns).for_each(|(column, known)| *column = known);
+        estimate.columns.iter_mut().zip(columns).for_each(|(column, input_column)| *column = input_column);
         self.known.insert(address, (Arc::clone(plan), estimate.clone()));
         estimate
     }
@@ -50,8 +50,8 @@ impl Estimator {
 fn of_operator(plan: &Arc<dyn ExecutionPlan>, inputs: &[Estimate]) -> Estimate {
     let Some((first, last)) = inputs.first().zip(inputs.last()) else {
         return of_scan(plan).unwrap_or_else(|| {
-            let known = plan.partition_statistics(None).ok();
-            let rows = known.and_then(|known| known.num_rows.get_value().copied());
+            let statistics = plan.partition_statistics(None).ok();
+            let rows = statistics.and_then(|statistics| statistics.num_rows.get_value().copied());
             Estimate { rows: rows.unwrap_or(UNKNOWN_ROWS) as f64, columns: Vec::new() }
         });
     };

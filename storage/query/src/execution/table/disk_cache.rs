@@ -187,9 +187,9 @@ impl Reader {
         let cache = Arc::clone(&self.cache);
         let path = self.path.clone();
         let lookup = move || ranges.into_iter().map(|r| (cache.read(&path, &r), r)).collect();
-        let found: Vec<(Option<Bytes>, Range<u64>)> = blocking(lookup).await?;
+        let cached: Vec<(Option<Bytes>, Range<u64>)> = blocking(lookup).await?;
         let mut missing = BTreeSet::new();
-        for (_, range) in found.iter().filter(|(bytes, _)| bytes.is_none()) {
+        for (_, range) in cached.iter().filter(|(bytes, _)| bytes.is_none()) {
             missing.extend(blocks_of(range));
         }
         let fetched = if missing.is_empty() { HashMap::new() } else { self.fetch(missing).await? };
@@ -198,7 +198,7 @@ impl Reader {
             part.copy_from_slice(bytes);
             Some(())
         };
-        let all = found.into_iter().map(|(bytes, range)| bytes.or_else(|| assemble(&range, copy)));
+        let all = cached.into_iter().map(|(bytes, range)| bytes.or_else(|| assemble(&range, copy)));
         all.collect::<Option<_>>()
             .ok_or_else(|| ParquetError::EOF(format!("{} is truncated", self.path)))
     }

@@ -51,10 +51,10 @@ impl Bounds {
         let range = || {
             let chunk = group.columns().iter().find(|c| c.column_path().parts() == [column])?;
             match chunk.statistics()? {
-                Statistics::Int32(own) => {
-                    Some(((*own.min_opt()?).into(), (*own.max_opt()?).into()))
+                Statistics::Int32(statistics) => {
+                    Some(((*statistics.min_opt()?).into(), (*statistics.max_opt()?).into()))
                 }
-                Statistics::Int64(own) => Some((*own.min_opt()?, *own.max_opt()?)),
+                Statistics::Int64(statistics) => Some((*statistics.min_opt()?, *statistics.max_opt()?)),
                 _ => None,
             }
         };

@@ -71,7 +71,7 @@ impl LakeReaders {
 
     pub async fn open(&self, object: &ObjectMeta, index: PageIndexPolicy) -> Result<Opened> {
         match self.cached(object) {
-            Some(known) if known.index == index || index == PageIndexPolicy::Skip => Ok(known),
+            Some(opened) if opened.index == index || index == PageIndexPolicy::Skip => Ok(opened),
             Some(Opened { input, footer, .. }) => {
                 self.parse(object, input, Some(Arc::unwrap_or_clone(footer)), index).await
             }
@@ -95,10 +95,10 @@ impl LakeReaders {
         &self,
         object: &ObjectMeta,
         input: Input,
-        known: Option<ParquetMetaData>,
+        cached_footer: Option<ParquetMetaData>,
         index: PageIndexPolicy,
     ) -> Result<Opened> {
-        let footer = input.metadata(known, index).await?;
+        let footer = input.metadata(cached_footer, index).await?;
         let kept = Opened { input: input.without_tail(), footer: Arc::clone(&footer), index };
         let entry = CachedFileMetadataEntry::new(object.clone(), Arc::new(kept));
         self.footers.put(&object.location, entry);
@@ -139,8 +139,8 @@ impl Reader {
         let bytes: u64 = ranges.iter().map(|range| range.end.saturating_sub(range.start)).sum();
         self.metrics.bytes_scanned.add(bytes as usize);
         self.metrics.scan_efficiency_ratio.add_part(bytes as usize);
-        let known = self.input.take().or_else(|| Some(self.readers.cached(&self.object)?.input));
-        let input = match known {
+        let open_input = self.input.take().or_else(|| Some(self.readers.cached(&self.object)?.input));
+        let input = match open_input {
             Some(input) => input,
             None => self.readers.fetch(&self.object, bytes == self.object.size).await?,
         };

@@ -32,12 +32,12 @@ impl Snapshots {
         let mut kept = self.0.lock();
         kept.uses += 1;
         let uses = kept.uses;
-        let (used, found) = kept
+        let (used, snapshot) = kept
             .tables
             .get_mut(&table.id)
             .filter(|(_, t)| version >= table.version && t.is_of(table))?;
         *used = uses;
-        Some(Arc::clone(found))
+        Some(Arc::clone(snapshot))
     }
 
     /// Caches a snapshot read at `version`, unless the table has a later commit.

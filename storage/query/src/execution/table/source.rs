@@ -297,9 +297,9 @@ impl FileSource for LakeSource {
     fn try_pushdown_sort(
         &self,
         order: &[PhysicalSortExpr],
-        known: &EquivalenceProperties,
+        properties: &EquivalenceProperties,
     ) -> DfResult<SortOrderPushdownResult<Arc<dyn FileSource>>> {
-        Ok(self.parquet.try_pushdown_sort(order, known)?.map(|parquet| self.with(parquet)))
+        Ok(self.parquet.try_pushdown_sort(order, properties)?.map(|parquet| self.with(parquet)))
     }
 
     fn reorder_files(&self, files: Vec<PartitionedFile>) -> Vec<PartitionedFile> {

@@ -32,23 +32,23 @@ pub struct TableAccess {
 pub(crate) fn add_protections(
     planner: &Planner,
     planned: &Planned,
-    found: &mut TableAccess,
+    access: &mut TableAccess,
 ) -> Result<(), Error> {
     guarded::visit_guarded(planner, planned, &mut |guarded, read| {
-        let own = &guarded.protection;
-        let table = format!("{}.{}", own.address.0, own.address.1);
-        for (column, cause) in own.masked.iter().filter(|(column, _)| read.index_of(column).is_ok())
+        let protection = &guarded.protection;
+        let table = format!("{}.{}", protection.address.0, protection.address.1);
+        for (column, cause) in protection.masked.iter().filter(|(column, _)| read.index_of(column).is_ok())
         {
             let column =
-                if table == found.table { column.clone() } else { format!("{table}.{column}") };
-            found.masked.insert(column, cause.clone());
+                if table == access.table { column.clone() } else { format!("{table}.{column}") };
+            access.masked.insert(column, cause.clone());
         }
-        let Some(policies) = &own.policies else { return };
+        let Some(policies) = &protection.policies else { return };
         if policies.iter().all(|(_, policy)| policy.is_restrictive) {
-            found.policies.insert(format!("no policy of {table} permits any row"));
+            access.policies.insert(format!("no policy of {table} permits any row"));
         }
         for (title, policy) in policies {
-            found.policies.insert(format!(
+            access.policies.insert(format!(
                 "{title} ON {table}{} USING ({})",
                 kind(policy),
                 policy.condition
@@ -58,9 +58,9 @@ pub(crate) fn add_protections(
 }
 
 pub(crate) fn masked_in(planner: &Planner, planned: &Planned) -> Result<String, Error> {
-    let mut found = TableAccess::default();
-    add_protections(planner, planned, &mut found)?;
-    Ok(Vec::from_iter(found.masked.into_keys()).join(", "))
+    let mut access = TableAccess::default();
+    add_protections(planner, planned, &mut access)?;
+    Ok(Vec::from_iter(access.masked.into_keys()).join(", "))
 }
 
 /// Fails if the inputs of a model's metrics are masked, which would make the figures wrong.

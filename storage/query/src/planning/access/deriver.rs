@@ -105,15 +105,15 @@ impl Deriver {
         let key = (scope.tenant, version, xxh3_128(format!("{pack:?} {layer}.{name}").as_bytes()));
         let cache = Arc::clone(&scope.resources.derivations);
         let is_current = scope.version == version;
-        if let Some(known) = cache.get(&key).filter(|_| is_current) {
-            return Ok(known);
+        if let Some(cached) = cache.get(&key).filter(|_| is_current) {
+            return Ok(cached);
         }
-        let found = self.of_table(layer, name, builds, reader).await?;
+        let derivation = self.of_table(layer, name, builds, reader).await?;
         if is_current && self.planner.scope.catalog.view().version()? == version {
-            let origins: usize = found.columns.values().map(|origins| 1 + origins.len()).sum();
-            cache.put(key, found.clone(), origins * ORIGIN_BYTES);
+            let origins: usize = derivation.columns.values().map(|origins| 1 + origins.len()).sum();
+            cache.put(key, derivation.clone(), origins * ORIGIN_BYTES);
         }
-        Ok(found)
+        Ok(derivation)
     }
 
     /// Combines every definition from which a table's rows can come, including that in the
@@ -159,14 +159,14 @@ impl Deriver {
         let Some(pack) = self.planner.scope.resources.pack(&build.pack)? else {
             return Ok(Derivation::unknown());
         };
-        let mut found = self.of_mart(&pack, layer, name).await?;
+        let mut derivation = self.of_mart(&pack, layer, name).await?;
         // The query's names must still mean the tables that it read.
         for input in build.inputs.iter().filter(|input| input.is_table()) {
             let table = self.planner.scope.catalog.view().get::<TableIds>(&input.table)?;
-            found.is_incomplete |= match table {
+            derivation.is_incomplete |= match table {
                 None => true,
                 Some(table) if table.layer == Layer::Silver => {
-                    !found.tables.contains(&Source::Silver(input.table))
+                    !derivation.tables.contains(&Source::Silver(input.table))
                 }
                 Some(table) => {
                     pack.mart(table.layer, &table.name).is_none()
@@ -174,7 +174,7 @@ impl Deriver {
                 }
             };
         }
-        Ok(found)
+        Ok(derivation)
     }
 
     /// Returns whether an input's rows come from a newer definition than the one that a build read.
@@ -205,8 +205,8 @@ impl Deriver {
         name: &str,
     ) -> Result<Derivation, Error> {
         let key = (pack.pack.hash().to_owned(), layer, name.to_owned());
-        if let Some(known) = self.known.get(&key) {
-            return Ok(known.clone());
+        if let Some(cached) = self.known.get(&key) {
+            return Ok(cached.clone());
         }
         self.known.insert(key.clone(), Derivation::unknown());
         let Some(mart) = pack.mart(layer, name) else { return Ok(Derivation::unknown()) };
@@ -216,18 +216,18 @@ impl Deriver {
             }
             trace => trace?,
         };
-        let mut found = self.of_trace(&trace, Some(pack), BTreeMap::new()).await?;
-        locked_values::resolve(&mut found, pack, mart);
+        let mut derivation = self.of_trace(&trace, Some(pack), BTreeMap::new()).await?;
+        locked_values::resolve(&mut derivation, pack, mart);
         if mart.clustering.is_some() {
-            let all: BTreeSet<_> = found.columns.values().flatten().cloned().collect();
-            found.columns = Clustering::schema()
+            let all: BTreeSet<_> = derivation.columns.values().flatten().cloned().collect();
+            derivation.columns = Clustering::schema()
                 .fields()
                 .iter()
                 .map(|f| (f.name().clone(), all.clone()))
                 .collect();
         }
-        self.known.insert(key, found.clone());
-        Ok(found)
+        self.known.insert(key, derivation.clone());
+        Ok(derivation)
     }
 
     /// `uncommitted` has the derivations of the tables that an open transaction has changed.
@@ -237,7 +237,7 @@ impl Deriver {
         pack: Option<&Arc<LoadedPack>>,
         mut uncommitted: BTreeMap<String, Derivation>,
     ) -> Result<Derivation, Error> {
-        let mut found = Derivation { is_incomplete: trace.has_search, ..Derivation::default() };
+        let mut derivation = Derivation { is_incomplete: trace.has_search, ..Derivation::default() };
         let mut inputs = BTreeMap::new();
         let mut seeded = BTreeMap::new();
         for table in &trace.tables {
@@ -245,11 +245,11 @@ impl Deriver {
             let name = table.1.as_str();
             let mut source = Source::Other(layer, days::base(layer, name).to_owned());
             let mut upstream = Derivation::default();
-            if let Some(mut own) =
+            if let Some(mut staged) =
                 (layer == Layer::Gold).then(|| uncommitted.remove(name)).flatten()
             {
-                inputs.insert(table, (source, std::mem::take(&mut own.columns)));
-                found.add(own);
+                inputs.insert(table, (source, std::mem::take(&mut staged.columns)));
+                derivation.add(staged);
                 continue;
             } else if layer == Layer::Silver {
                 let scope = &self.planner.scope;
@@ -269,37 +269,37 @@ impl Deriver {
                 let builds = self.builds(layer, name)?;
                 upstream = self.of_table(layer, name, builds, pack).await?;
             }
-            found.tables.insert(source.clone());
+            derivation.tables.insert(source.clone());
             inputs.insert(table, (source, std::mem::take(&mut upstream.columns)));
-            found.add(upstream);
+            derivation.add(upstream);
         }
         for (name, origins) in &trace.columns {
-            let own = found.columns.entry(name.clone()).or_default();
+            let column_origins = derivation.columns.entry(name.clone()).or_default();
             // The greater roles only select, match or order rows.
             for origin in origins.iter().filter(|origin| origin.role <= Role::Conditional) {
                 let Some((source, upstream)) = inputs.get(&origin.table) else { continue };
                 let stored = || BTreeSet::from([(source.clone(), origin.column.clone())]);
-                own.extend(upstream.get(&origin.column).cloned().unwrap_or_else(stored));
-                own.extend(seeded.get(&origin.table).cloned());
+                column_origins.extend(upstream.get(&origin.column).cloned().unwrap_or_else(stored));
+                column_origins.extend(seeded.get(&origin.table).cloned());
             }
         }
-        Ok(found)
+        Ok(derivation)
     }
 
     async fn trace(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<Arc<Trace>, Error> {
         // Views change often, and built-in marts seldom read them.
         let all = self.planner.scope.packs()?;
         let ignores_views = self.planner.scope.ignores_views(pack)?;
-        let pinned = all.iter().filter(|own| !ignores_views || own.pack.name() != VIEWS);
-        let pinned: String = pinned.map(|own| own.pack.hash()).collect();
+        let pinned = all.iter().filter(|loaded| !ignores_views || loaded.pack.name() != VIEWS);
+        let pinned: String = pinned.map(|loaded| loaded.pack.hash()).collect();
         let tenant = self.planner.scope.tenant;
         let hash = pack.pack.hash();
         let tables = Views::of(&all).definitions_version().filter(|_| !ignores_views);
         let key = format!("{tenant} {hash} {}.{} {pinned} {tables:?}", mart.layer, mart.name);
         let key = xxh3_128(key.as_bytes());
         let _turn = turn(key).lock_owned().await;
-        if let Some(known) = TRACES.get(&key) {
-            return Ok(known);
+        if let Some(cached) = TRACES.get(&key) {
+            return Ok(cached);
         }
         let planner = self.planner.with_pinned(pack)?.with_empty_marts()?.for_mart(pack, mart)?;
         let trace =

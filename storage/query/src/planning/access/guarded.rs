@@ -132,7 +132,7 @@ impl Guarded {
             return Ok(());
         }
         let open = self.scope.catalog.view().scan::<OpenOperations>(&self.scope.tenant)?;
-        match open.iter().any(|(_, own)| own.operation.principal == "restore") {
+        match open.iter().any(|(_, running)| running.operation.principal == "restore") {
             true => Err(Error::new(ErrorCode::Unavailable, "tables are being restored; try again")),
             false => Ok(()),
         }
@@ -150,8 +150,8 @@ impl Guarded {
         let sql = format!("SELECT {items} FROM {SUBJECT} AS {alias}");
         let Some(policies) = &self.protection.policies else { return sql };
         let terms = |is_restrictive: bool, operator: &str| -> String {
-            let own = policies.iter().filter(|(_, p)| p.is_restrictive == is_restrictive);
-            own.map(|(name, policy)| match broken.contains(name) {
+            let of_kind = policies.iter().filter(|(_, p)| p.is_restrictive == is_restrictive);
+            of_kind.map(|(name, policy)| match broken.contains(name) {
                 true => [operator, "false"].concat(),
                 false => [operator, "(", policy.condition.as_str(), ")"].concat(),
             })
@@ -297,10 +297,10 @@ impl PartitionStream for Visible {
     fn execute(&self, _: Arc<TaskContext>) -> SendableRecordBatchStream {
         let planner = self.planner.clone();
         let planned = self.planned.clone();
-        let own = self.clone();
+        let guarded = self.clone();
         let rows = async move { planner.run(planned).await }.boxed().try_flatten_stream();
         let rows =
-            rows.map(move |batch| own.with_nulls(&batch.map_err(|e| own.without_values(e))?));
+            rows.map(move |batch| guarded.with_nulls(&batch.map_err(|e| guarded.without_values(e))?));
         Box::pin(RecordBatchStreamAdapter::new(Arc::clone(&self.schema), rows))
     }
 }

@@ -30,15 +30,15 @@ async fn hidden(scope: &Scope, rights: &Arc<Rights>, index: &SearchIndex) -> Res
         scope.access.require("silver", name)?;
         let address = ("silver".to_owned(), name.to_owned());
         let columns = scope.table_schema(layer, name)?;
-        let own = protect(scope, rights, layer, address, &columns, None)?;
-        return Ok(Hidden { has_rows: own.policies.is_some(), columns: own.masked });
+        let protection = protect(scope, rights, layer, address, &columns, None)?;
+        return Ok(Hidden { has_rows: protection.policies.is_some(), columns: protection.masked });
     }
     let table = guarded(scope, rights, layer, name).await?;
-    let table = table.as_ref().and_then(|own| (own.as_ref() as &dyn Any).downcast_ref::<Guarded>());
+    let table = table.as_ref().and_then(|provider| (provider.as_ref() as &dyn Any).downcast_ref::<Guarded>());
     let missing =
         || Error::new(ErrorCode::NotFound, format!("table {layer}.{name} does not exist"));
-    let own = &table.ok_or_else(missing)?.protection;
-    Ok(Hidden { has_rows: own.policies.is_some(), columns: own.masked.clone() })
+    let protection = &table.ok_or_else(missing)?.protection;
+    Ok(Hidden { has_rows: protection.policies.is_some(), columns: protection.masked.clone() })
 }
 
 /// Returns the columns whose values an index stores.
@@ -127,8 +127,8 @@ fn default_columns(
     }
     // Users cannot add `columns` to a built-in pack.
     let packs = scope.packs()?;
-    let own = packs.iter().find(|own| own.pack.search().iter().any(|i| i.name == index.name));
-    if own.is_some_and(|own| own.is_builtin(scope.options.builtin)) {
+    let defining_pack = packs.iter().find(|loaded| loaded.pack.search().iter().any(|i| i.name == index.name));
+    if defining_pack.is_some_and(|loaded| loaded.is_builtin(scope.options.builtin)) {
         columns.extend(scope.keys.traits(&scope.catalog, scope.tenant, &index.table)?.words);
     }
     columns.retain(|name| all.contains(name) && is_dataset_column(name));

@@ -46,7 +46,7 @@ pub(crate) struct Protection {
     pub(crate) is_traceable: bool,
 }
 
-type Found = Result<Option<Arc<dyn TableProvider>>, Error>;
+type Resolution = Result<Option<Arc<dyn TableProvider>>, Error>;
 
 /// Resolves a table for a restricted user.
 pub(crate) fn guarded<'a>(
@@ -54,7 +54,7 @@ pub(crate) fn guarded<'a>(
     rights: &'a Arc<Rights>,
     layer: Layer,
     name: &'a str,
-) -> BoxFuture<'a, Found> {
+) -> BoxFuture<'a, Resolution> {
     Box::pin(async move {
         let address = scope.address(layer, name)?;
         scope.require_granted(&address)?;
@@ -109,14 +109,14 @@ pub(super) fn protect(
 ) -> Result<Protection, Error> {
     let schema = address.0.as_str();
     let name = address.1.as_str();
-    let own = &scope.access.inherited | &rights.on_table(schema, name);
-    let mut masks = Masks::new(scope, rights, &own);
-    let bypasses = own.contains(&Privilege::BypassRls);
+    let privileges = &scope.access.inherited | &rights.on_table(schema, name);
+    let mut masks = Masks::new(scope, rights, &privileges);
+    let bypasses = privileges.contains(&Privilege::BypassRls);
     let refuse = |why: &str| denied(&format!("table {schema}.{name}"), why);
     let mut is_incomplete = name.starts_with(QUERY_SEED)
-        || derivation.as_ref().is_some_and(|found| found.is_incomplete);
+        || derivation.as_ref().is_some_and(|derivation| derivation.is_incomplete);
     let mut inputs = BTreeMap::new();
-    for source in derivation.iter().flat_map(|found| &found.tables) {
+    for source in derivation.iter().flat_map(|derivation| &derivation.tables) {
         let input = match source {
             Source::Silver(id) => {
                 // The session of a plan has the tables that the plan creates or renames.
@@ -132,7 +132,7 @@ pub(super) fn protect(
         let Some(input) = input else { continue };
         let read = scope.address(input.0, &input.1)?;
         let seeded =
-            scope.seeded_table(&read)?.filter(|own| rights.policies(&own.0, &own.1).is_some());
+            scope.seeded_table(&read)?.filter(|address| rights.policies(&address.0, &address.1).is_some());
         let (within, table) = seeded.unwrap_or(read);
         if !bypasses
             && rights.security(schema, name).is_none()
@@ -148,9 +148,9 @@ pub(super) fn protect(
     if is_incomplete && !masks.reads_untraced() {
         return Err(refuse("its values cannot be traced, so it requires UNMASK and BYPASSRLS"));
     }
-    let is_traceable = lacking(&own, Privilege::Trace).is_empty();
+    let is_traceable = lacking(&privileges, Privilege::Trace).is_empty();
     let mut masked = BTreeMap::new();
-    let table_masks = TableMasks::new(rights, &own);
+    let table_masks = TableMasks::new(rights, &privileges);
     let has_ctid = layer == Layer::Gold && scope.shows_ctid_of(&key(Some(schema), name))?;
     let seeded = scope.seeded_table(&address)?;
     let own_mask = |column: &str| match &seeded {
@@ -159,7 +159,7 @@ pub(super) fn protect(
         None => None,
     };
     for column in columns.fields().iter().map(|field| field.name()) {
-        let cause = match derivation.as_ref().map(|found| found.columns.get(column)) {
+        let cause = match derivation.as_ref().map(|derivation| derivation.columns.get(column)) {
             // A trace shows the whole row, including its keys and raw columns.
             _ if is_traceable || column == CTID && has_ctid => None,
             None if scope.access.sees_keys && KEYS.contains(&column.as_str()) => None,
@@ -210,7 +210,7 @@ fn require_same_definition(scope: &Scope, layer: Layer, name: &str) -> Result<()
     let now = Views::of(&scope.resources.packs(scope.tenant)?);
     let is_same = match now.all.get(&table.name).filter(|_| layer == Layer::Gold) {
         None => written >= defined,
-        Some(own) if own.is_table() => {
+        Some(relation) if relation.is_table() => {
             written >= defined || scope.covered_since(&build)? <= written
         }
         Some(_) => {

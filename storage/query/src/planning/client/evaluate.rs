@@ -42,11 +42,11 @@ pub(super) fn external_error(e: lakewright_storage::error::StorageError) -> Data
 impl<'a> CallContext<'a> {
     pub(crate) fn known(&self) -> DfResult<&Metadata<'a>> {
         if self.known.get().is_none() {
-            let known = Metadata {
+            let metadata = Metadata {
                 scope: self.scope,
                 relations: relations(self.scope).map_err(external_error)?,
             };
-            return Ok(self.known.get_or_init(|| known));
+            return Ok(self.known.get_or_init(|| metadata));
         }
         self.known.get().ok_or_else(|| exec_datafusion_err!("the catalog is not loaded"))
     }
@@ -248,7 +248,7 @@ impl ScalarUDFImpl for InfoFunction {
                 ([ScalarValue::List(list)], DataType::List(item))
                     if self.function.names.is_some() =>
                 {
-                    each_element(list, item.data_type(), |own| evaluate(&context, &[own]))
+                    each_element(list, item.data_type(), |element| evaluate(&context, &[element]))
                 }
                 _ => evaluate(&context, &values),
             }

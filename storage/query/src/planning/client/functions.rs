@@ -81,8 +81,8 @@ fn is_true(args: &[ScalarValue], at: usize) -> bool {
 
 /// Returns whether an index's unqualified name resolves to it.
 fn is_visible_index(context: &CallContext<'_>, key: &Key) -> DfResult<bool> {
-    let found = context.index(&identifiers::quoted(&key.name).into())?;
-    Ok(found.is_some_and(|found| found.oid == key.oid))
+    let index = context.index(&identifiers::quoted(&key.name).into())?;
+    Ok(index.is_some_and(|index| index.oid == key.oid))
 }
 
 fn catalog(context: &CallContext<'_>, _: &[ScalarValue]) -> DfResult<ScalarValue> {
@@ -120,14 +120,14 @@ pub(super) fn session_functions() -> Vec<Function> {
         one("session_user", 0..=0, Utf8, user),
         one("current_role", 0..=0, Utf8, user),
         one("version", 0..=0, Utf8, |a, _| {
-            let own = concat!("Lakewright ", lakewright_proto::version!());
+            let product = concat!("Lakewright ", lakewright_proto::version!());
             match a.scope.session_settings.is_postgres {
-                true => text(format!("PostgreSQL {} ({own})", settings::POSTGRES_VERSION)),
-                false => text(own),
+                true => text(format!("PostgreSQL {} ({product})", settings::POSTGRES_VERSION)),
+                false => text(product),
             }
         }),
         one("pg_backend_pid", 0..=0, DataType::Int32, |a, _| {
-            Ok(ScalarValue::Int32(a.scope.session_settings.backend.as_ref().map(|own| own.pid)))
+            Ok(ScalarValue::Int32(a.scope.session_settings.backend.as_ref().map(|backend| backend.pid)))
         }),
         one("getdatabaseencoding", 0..=0, Utf8, |_, _| text("UTF8")),
         one("pg_client_encoding", 0..=0, Utf8, |_, _| text("UTF8")),
@@ -144,7 +144,7 @@ pub(super) fn session_functions() -> Vec<Function> {
             let name = as_string(first(args)).unwrap_or_default();
             match super::setting_value(a.scope, &name) {
                 Some(value) => match settings::setting(&name) {
-                    Some(known) => text(known.display(value)),
+                    Some(setting) => text(setting.display(value)),
                     None => text(value),
                 },
                 None if is_true(args, 1) => maybe(None::<String>),
@@ -211,7 +211,7 @@ pub(super) fn catalog_functions() -> Vec<Function> {
         }),
         one("obj_description", 1..=2, Utf8, |a, args| {
             let catalog = args.get(1).and_then(as_string);
-            let is_in = |name: &str| catalog.as_ref().is_none_or(|own| own == name);
+            let is_in = |name: &str| catalog.as_ref().is_none_or(|catalog_name| catalog_name == name);
             if let Some(r) = a.relation(first(args))?.filter(|_| is_in("pg_class")) {
                 return maybe(r.description(a.scope).map_err(external_error)?);
             }
@@ -231,10 +231,10 @@ pub(super) fn catalog_functions() -> Vec<Function> {
             text(format!("{};", qualified.as_ref().unwrap_or(&view.sql)))
         }),
         one("pg_get_constraintdef", 1..=2, Utf8, |a, args| {
-            let known = a.known()?;
+            let metadata = a.known()?;
             let oid = as_integer(first(args));
             let key = a.keys()?.iter().find(|key| Some(key.oid) == oid);
-            maybe(key.and_then(|key| constraints::definition(known, key, is_true(args, 1))))
+            maybe(key.and_then(|key| constraints::definition(metadata, key, is_true(args, 1))))
         }),
         one("pg_get_indexdef", 1..=3, Utf8, |a, args| {
             let Some(key) = a.index(first(args))? else {
@@ -250,15 +250,15 @@ pub(super) fn catalog_functions() -> Vec<Function> {
             let Some((table, column)) = table.zip(args.get(1).and_then(as_string)) else {
                 return maybe(None::<String>);
             };
-            let found = a.known()?.relations.iter().filter_map(Relation::sequence).find(|own| {
-                own.table.as_deref() == Some(table) && own.sequence.column.as_ref() == Some(&column)
+            let serial = a.known()?.relations.iter().filter_map(Relation::sequence).find(|placed| {
+                placed.table.as_deref() == Some(table) && placed.sequence.column.as_ref() == Some(&column)
             });
-            maybe(found.map(|own| identifiers::qualified(&own.schema, &own.sequence.name)))
+            maybe(serial.map(|placed| identifiers::qualified(&placed.schema, &placed.sequence.name)))
         }),
         one("pg_sequence_last_value", 1..=1, Int64, |a, args| {
             match a.relation(first(args))?.and_then(Relation::sequence) {
-                Some(own) => {
-                    number(sequences::last_value(a.scope, &own.sequence).map_err(external_error)?)
+                Some(placed) => {
+                    number(sequences::last_value(a.scope, &placed.sequence).map_err(external_error)?)
                 }
                 None => number(None),
             }
@@ -324,7 +324,7 @@ pub(super) fn oid_functions() -> Vec<Function> {
             ..one(REGTYPE, 1..=1, Int64, |_, args| {
                 match as_string(first(args)).map(|name| (types::by_name(&name), name)) {
                     Some((None, name)) => plan_err!("type {name:?} does not exist"),
-                    found => number(found.and_then(|(oid, _)| oid)),
+                    resolved => number(resolved.and_then(|(oid, _)| oid)),
                 }
             })
         },
@@ -333,7 +333,7 @@ pub(super) fn oid_functions() -> Vec<Function> {
             ..one(REGNAMESPACE, 1..=1, Int64, |a, args| {
                 match (a.schema(first(args))?, as_string(first(args))) {
                     (None, Some(name)) => plan_err!("schema {name:?} does not exist"),
-                    (found, _) => number(found.as_deref().map(schema_oid)),
+                    (resolved, _) => number(resolved.as_deref().map(schema_oid)),
                 }
             })
         },

@@ -80,8 +80,8 @@ pub(super) async fn table(
     let table = table::table(schema, name).filter(|table| table.exists(scope));
     if schema == information::NAME {
         let standard = table.map(|table| table.arrow_schema(scope));
-        if let Some(found) = information::of_engine(name, standard).await? {
-            return Ok(Some(found));
+        if let Some(provider) = information::of_engine(name, standard).await? {
+            return Ok(Some(provider));
         }
     }
     let Some(table) = table else { return Ok(None) };
@@ -90,7 +90,7 @@ pub(super) async fn table(
 
 /// Looks up `pg_catalog` or `information_schema`, ignoring case.
 pub(super) fn schema(scope: &Scope, name: &str) -> Option<Arc<dyn SchemaProvider>> {
-    let name = table::SCHEMAS.into_iter().find(|known| known.eq_ignore_ascii_case(name))?;
+    let name = table::SCHEMAS.into_iter().find(|schema_name| schema_name.eq_ignore_ascii_case(name))?;
     Some(Arc::new(MetaSchema { scope: scope.clone(), name }))
 }
 
@@ -106,8 +106,8 @@ impl SchemaProvider for MetaSchema {
     fn table_names(&self) -> Vec<String> {
         let of_engine =
             information::ENGINE_TABLES.into_iter().filter(|_| self.name == information::NAME);
-        let own = table::TABLES.iter().filter(|t| t.schema == self.name && t.exists(&self.scope));
-        own.map(|t| t.name).chain(of_engine).map(str::to_owned).collect()
+        let tables = table::TABLES.iter().filter(|t| t.schema == self.name && t.exists(&self.scope));
+        tables.map(|t| t.name).chain(of_engine).map(str::to_owned).collect()
     }
 
     async fn table(&self, name: &str) -> DfResult<Option<Arc<dyn TableProvider>>> {
@@ -115,17 +115,17 @@ impl SchemaProvider for MetaSchema {
     }
 
     fn table_exist(&self, name: &str) -> bool {
-        self.table_names().iter().any(|known| known.eq_ignore_ascii_case(name))
+        self.table_names().iter().any(|table_name| table_name.eq_ignore_ascii_case(name))
     }
 }
 
 /// Returns the session's value of a setting, or `None` if the name is unknown.
 pub(super) fn setting_value(scope: &Scope, name: &str) -> Option<String> {
     let session = &scope.session_settings;
-    let Some(known) = setting(name) else {
+    let Some(definition) = setting(name) else {
         return session.settings.get(&name.to_lowercase()).cloned();
     };
-    let now = match known.name {
+    let now = match definition.name {
         "search_path" => Some(relations::path(scope).join(", ")),
         "session_authorization" => Some(session.user.clone()),
         "ssl" => session.backend.as_ref().filter(|b| b.is_encrypted).map(|_| "on".to_owned()),
@@ -134,5 +134,5 @@ pub(super) fn setting_value(scope: &Scope, name: &str) -> Option<String> {
         "server_version" if scope.session_settings.is_postgres => Some(POSTGRES_VERSION.to_owned()),
         name => scope.session_settings.settings.get(name).cloned(),
     };
-    Some(now.unwrap_or_else(|| known.default.to_owned()))
+    Some(now.unwrap_or_else(|| definition.default.to_owned()))
 }

@@ -19,22 +19,22 @@ use crate::relations::views::names::TEMPORARY;
 
 /// Returns the columns that `*` omits, if a name refers to a table of `pg_catalog`.
 pub(crate) fn system_columns(scope: &Scope, name: &[String]) -> Option<Vec<String>> {
-    let found = table("pg_catalog", name.last()?).filter(|t| !t.system_columns.is_empty())?;
+    let system_table = table("pg_catalog", name.last()?).filter(|t| !t.system_columns.is_empty())?;
     let is_meant = match name {
         [.., schema, _] => schema == "pg_catalog",
         _ => {
-            scope.locate(&scope.search, found.name).ok()?.is_none()
-                && !scope.saved_views().ok()?.all.contains_key(found.name)
+            scope.locate(&scope.search, system_table.name).ok()?.is_none()
+                && !scope.saved_views().ok()?.all.contains_key(system_table.name)
         }
     };
-    is_meant.then(|| found.system_columns.iter().map(|(name, _)| (*name).to_owned()).collect())
+    is_meant.then(|| system_table.system_columns.iter().map(|(name, _)| (*name).to_owned()).collect())
 }
 
 /// Applies the database's alias, the schemas on the search path that are not layers, and
 /// `restrict_nonsystem_relation_kind`.
 pub(crate) fn qualify(statement: &mut Statement, scope: &Scope) -> Result<(), Error> {
     let session = &scope.session_settings;
-    let alias = session.backend.as_ref().and_then(|own| own.database_alias.as_deref());
+    let alias = session.backend.as_ref().and_then(|backend| backend.database_alias.as_deref());
     let restricted = session.settings.get("restrict_nonsystem_relation_kind");
     let rejects_views = restricted.is_some_and(|kinds| kinds.contains("view"));
     let relations = match rejects_views || !path(scope).into_iter().all(is_searched) {
@@ -45,16 +45,16 @@ pub(crate) fn qualify(statement: &mut Statement, scope: &Scope) -> Result<(), Er
     let mut rejected = None;
     visit_tables(statement, &mut |name| {
         if name.0.len() == 3
-            && name.0[0].as_ident().is_some_and(|own| Some(normalized(own).as_str()) == alias)
+            && name.0[0].as_ident().is_some_and(|ident| Some(normalized(ident).as_str()) == alias)
         {
             name.0.remove(0);
         }
-        let Some(found) = find(scope, &relations, &name.to_string()) else { return };
-        if rejects_views && found.query().is_some_and(|view| !view.materialized) {
-            rejected = Some(found.name.clone());
+        let Some(relation) = find(scope, &relations, &name.to_string()) else { return };
+        if rejects_views && relation.query().is_some_and(|view| !view.materialized) {
+            rejected = Some(relation.name.clone());
         }
-        if name.0.len() == 1 && !is_searched(&found.schema) {
-            *name = full_name(found);
+        if name.0.len() == 1 && !is_searched(&relation.schema) {
+            *name = full_name(relation);
         }
     });
     rejected.map_or(Ok(()), |view| {
@@ -68,8 +68,8 @@ pub(super) fn qualified_query(scope: &Scope, relations: &[Relation], sql: &str) 
     let mut statement = Parser::parse_sql(&GenericDialect, sql).ok()?.pop()?;
     let scope = Scope { session_settings: Arc::default(), ..scope.clone() };
     visit_tables(&mut statement, &mut |name| {
-        if let Some(found) = find(&scope, relations, &name.to_string()) {
-            *name = full_name(found);
+        if let Some(relation) = find(&scope, relations, &name.to_string()) {
+            *name = full_name(relation);
         }
     });
     Some(statement.to_string())
@@ -114,8 +114,8 @@ impl VisitorMut for TableNames<'_> {
     fn post_visit_query(&mut self, _: &mut Query) -> ControlFlow<()> {
         self.queries.pop();
         // WITH queries are visited first and in order, and each is in scope after its definition.
-        if let Some((known, pending)) = self.queries.last_mut() {
-            known.extend(pending.pop());
+        if let Some((visible, pending)) = self.queries.last_mut() {
+            visible.extend(pending.pop());
         }
         ControlFlow::Continue(())
     }
@@ -123,7 +123,7 @@ impl VisitorMut for TableNames<'_> {
     fn pre_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<()> {
         if let TableFactor::Table { name, args: None, .. } = factor {
             let is_query =
-                |name: String| self.queries.iter().any(|(known, _)| known.contains(&name));
+                |name: String| self.queries.iter().any(|(visible, _)| visible.contains(&name));
             if !matches!(&name.0[..], [ObjectNamePart::Identifier(only)] if is_query(normalized(only)))
             {
                 (self.visit)(name);

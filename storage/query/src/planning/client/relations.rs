@@ -101,8 +101,8 @@ impl Relation {
     }
 
     pub(crate) fn sequence(&self) -> Option<&Placed> {
-        let Source::Sequence(own) = &self.source else { return None };
-        Some(own)
+        let Source::Sequence(placed) = &self.source else { return None };
+        Some(placed)
     }
 
     /// Returns the `relkind`: a table, a view, a materialized view or a sequence.
@@ -176,12 +176,12 @@ pub(crate) fn visible(
 }
 
 fn builtin_schemas() -> impl Iterator<Item = (&'static str, i64)> {
-    let own = SEARCH
+    let layers = SEARCH
         .iter()
         .map(|l| l.as_str())
         .chain(["information_schema", METRICS])
         .zip(FIRST_SCHEMA..);
-    own.chain([("pg_catalog", PG_CATALOG)])
+    layers.chain([("pg_catalog", PG_CATALOG)])
 }
 
 /// Returns the names of all schemas.
@@ -192,7 +192,7 @@ pub(crate) fn schemas(scope: &Scope) -> Result<Vec<String>> {
     let sequences = views.sequences();
     for implicit in [PUBLIC, TEMPORARY] {
         let has_view = views.all.iter().any(|(key, view)| view.address(key).0 == implicit);
-        let is_used = has_view || sequences.iter().any(|own| own.schema == implicit);
+        let is_used = has_view || sequences.iter().any(|placed| placed.schema == implicit);
         if is_used && !names.iter().any(|name| name == implicit) {
             names.push(implicit.to_owned());
         }
@@ -203,7 +203,7 @@ pub(crate) fn schemas(scope: &Scope) -> Result<Vec<String>> {
 /// Returns the OID of a schema.
 pub(super) fn schema_oid(name: &str) -> i64 {
     builtin_schemas()
-        .find(|(known, _)| *known == name)
+        .find(|(builtin, _)| *builtin == name)
         .map_or_else(|| oid_of(name, ""), |(_, oid)| oid)
 }
 
@@ -217,7 +217,7 @@ pub(crate) fn path(scope: &Scope) -> Vec<&str> {
     if !path.is_empty() {
         let views = scope.saved_views().unwrap_or_default();
         path.retain(|name| {
-            builtin_schemas().any(|own| own.0 == *name) || views.schemas().any(|own| own == *name)
+            builtin_schemas().any(|builtin| builtin.0 == *name) || views.schemas().any(|schema| schema == *name)
         });
     }
     for layer in scope.search.iter() {
@@ -238,7 +238,7 @@ impl<'a> SearchPath<'a> {
 
     /// Returns a schema's place in that order, if it is searched.
     pub(super) fn rank(&self, schema: &str) -> Option<usize> {
-        self.0.iter().position(|own| same_schema(own, schema))
+        self.0.iter().position(|listed_schema| same_schema(listed_schema, schema))
     }
 }
 
@@ -268,14 +268,14 @@ pub(crate) fn oid_of(schema: &str, name: &str) -> i64 {
 /// Gives the columns of a materialized view the `sql_type` with which queries read its table.
 fn with_sql_types(view: &Schema, stored: &Schema) -> SchemaRef {
     let fields = view.fields().iter().map(|field| {
-        let own = stored.field_with_name(field.name()).ok();
-        let name = own.and_then(|own| own.metadata().get(SqlType::KEY));
+        let stored_field = stored.field_with_name(field.name()).ok();
+        let name = stored_field.and_then(|stored_field| stored_field.metadata().get(SqlType::KEY));
         // The definition also has the length of a `varchar`.
-        let name = field.metadata().get(SqlType::KEY).filter(|own| own.ends_with(')')).or(name);
+        let name = field.metadata().get(SqlType::KEY).filter(|type_name| type_name.ends_with(')')).or(name);
         let mut field = field.as_ref().clone();
         // A build can give a quotient more places than an earlier release recorded in the view.
-        if let Some(own) = own.filter(|own| gains_places(field.data_type(), own.data_type())) {
-            field.set_data_type(own.data_type().clone());
+        if let Some(stored_field) = stored_field.filter(|stored_field| gains_places(field.data_type(), stored_field.data_type())) {
+            field.set_data_type(stored_field.data_type().clone());
         }
         field.metadata_mut().extend(name.map(|name| (SqlType::KEY.to_owned(), name.clone())));
         field
@@ -352,15 +352,15 @@ pub(super) fn relations_including(
             out.push(new(oid_of(METRICS, &name), METRICS, &name, Source::Derived(columns)));
         }
     }
-    for own in views.sequences() {
-        let is_granted = match &own.table {
+    for placed in views.sequences() {
+        let is_granted = match &placed.table {
             Some(key) => scope.is_granted(Layer::Gold, key),
             None => scope.access.rights.is_none(),
         };
-        let schema = own.schema.clone();
-        let name = own.sequence.name.clone();
+        let schema = placed.schema.clone();
+        let name = placed.sequence.name.clone();
         if is_granted && only.is_none_or(|only| only == name) {
-            out.push(new(oid_of(&schema, &name), &schema, &name, Source::Sequence(Box::new(own))));
+            out.push(new(oid_of(&schema, &name), &schema, &name, Source::Sequence(Box::new(placed))));
         }
     }
     let mut taken = HashSet::new();

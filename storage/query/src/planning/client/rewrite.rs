@@ -112,10 +112,10 @@ impl VisitorMut for Rewrite<'_> {
                 }
             }
             Expr::Identifier(name) if name.quote_style.is_none() => {
-                if let Some(known) =
-                    BARE.iter().find(|known| name.value.eq_ignore_ascii_case(known))
+                if let Some(keyword) =
+                    BARE.iter().find(|keyword| name.value.eq_ignore_ascii_case(keyword))
                 {
-                    *expr = call(known, Vec::new());
+                    *expr = call(keyword, Vec::new());
                 }
             }
             Expr::Function(call) => without_catalog(&mut call.name),
@@ -272,11 +272,11 @@ fn array_cast(value: &mut Expr, element: &DataType) -> Option<Expr> {
     let name = match element {
         DataType::Regclass => REGCLASS.to_owned(),
         DataType::Custom(name, _) => {
-            Some(last(name)).filter(|own| OID_TYPES.contains(&own.as_str()))?
+            Some(last(name)).filter(|type_name| OID_TYPES.contains(&type_name.as_str()))?
         }
         DataType::Text => {
             // The elements are OIDs if they were given as names.
-            let (name, args) = as_call(value).filter(|own| OID_TYPES.contains(&own.0.as_str()))?;
+            let (name, args) = as_call(value).filter(|call| OID_TYPES.contains(&call.0.as_str()))?;
             let is_literal = matches!(operands(args)?.as_slice(), [Expr::Cast { expr, .. }] if matches!(**expr, Expr::Value(_)));
             return is_literal.then(|| call(&name, vec![take_expr(value)]));
         }

@@ -65,7 +65,7 @@ impl Call {
     /// Returns whether this call may return a value that the other sets.
     fn depends_on(&self, other: &Self) -> bool {
         let both = self.sequence.as_ref().zip(other.sequence.as_ref());
-        self.is_reader && !other.is_reader && both.is_none_or(|(own, other)| own == other)
+        self.is_reader && !other.is_reader && both.is_none_or(|(this, other)| this == other)
     }
 }
 

@@ -139,18 +139,18 @@ pub(crate) fn sequence_argument(call: &mut Function) -> Option<&mut Expr> {
 /// Finds the sequence that a text names, as in `nextval('sales.ticket_seq')`.
 pub(crate) fn find_sequence(scope: &Scope, views: &Views, text: &str) -> Result<Placed, Error> {
     if is_id(text) {
-        let found = views.sequence_with_id(text);
-        return found.ok_or_else(|| invalid("the sequence of a column's default was dropped"));
+        let placed = views.sequence_with_id(text);
+        return placed.ok_or_else(|| invalid("the sequence of a column's default was dropped"));
     }
-    let found = match parts(text).as_slice() {
+    let placed = match parts(text).as_slice() {
         [name] => views.sequence_named(scope, None, name),
         [schema, name] => views.sequence_named(scope, Some(schema), name),
-        [own, schema, name] if *own == scope.slug => {
+        [database, schema, name] if *database == scope.slug => {
             views.sequence_named(scope, Some(schema), name)
         }
         _ => None,
     };
-    found.ok_or_else(|| no_sequence(text))
+    placed.ok_or_else(|| no_sequence(text))
 }
 
 fn named_by(scope: &Scope, views: &Views, value: &ScalarValue) -> Result<Placed, Error> {
@@ -160,8 +160,8 @@ fn named_by(scope: &Scope, views: &Views, value: &ScalarValue) -> Result<Placed,
     let oid = integer(value)?;
     let all = relations(scope)?;
     let relation = all.iter().find(|relation| Some(relation.oid) == oid);
-    let found = relation.and_then(|own| views.sequence_at(&own.schema, &own.name));
-    found.ok_or_else(|| no_sequence(&value.to_string()))
+    let placed = relation.and_then(|relation| views.sequence_at(&relation.schema, &relation.name));
+    placed.ok_or_else(|| no_sequence(&value.to_string()))
 }
 
 fn integer(value: &ScalarValue) -> Result<Option<i64>, Error> {
@@ -272,7 +272,7 @@ impl ScalarUDFImpl for SequenceFunction {
             };
             args.args.iter().map(value).collect::<DfResult<Vec<_>>>()
         };
-        let is_constant = args.args.iter().all(|own| matches!(own, ColumnarValue::Scalar(_)));
+        let is_constant = args.args.iter().all(|argument| matches!(argument, ColumnarValue::Scalar(_)));
         let mut values = Vec::with_capacity(args.number_rows);
         while values.len() < args.number_rows {
             let arguments = row(values.len())?;
@@ -296,10 +296,10 @@ pub(crate) fn sequence_rows(
     let Some(Placed { sequence, .. }) = views.sequence_named(scope, schema, name) else {
         return Ok(None);
     };
-    let own = &scope.views;
+    let view_state = &scope.views;
     if scope.locate(&scope.search, name)?.is_some() {
         return Ok(None);
-    } else if own.is_writing || !own.enclosing.is_empty() || scope.overlay.is_in_mart() {
+    } else if view_state.is_writing || !view_state.enclosing.is_empty() || scope.overlay.is_in_mart() {
         return Err(invalid(format!("reading sequence {name} in a stored query is not supported")));
     } else if scope.access.rights.is_some() {
         // No grant covers a sequence, whose position reveals the size of its table.

@@ -124,7 +124,7 @@ pub(super) fn of_column(field: &Field, is_listener: bool) -> (i64, i64) {
     let Some(name) = field.metadata().get(SqlType::KEY).filter(|_| is_listener) else {
         return stored;
     };
-    let Some(oid) = by_name(SqlType::parse(name).map_or(name.as_str(), |own| own.pg_name())) else {
+    let Some(oid) = by_name(SqlType::parse(name).map_or(name.as_str(), |sql_type| sql_type.pg_name())) else {
         return stored;
     };
     let modifier = name.strip_suffix(')').and_then(|name| name.split_once('('));
@@ -136,7 +136,7 @@ pub(super) fn of_column(field: &Field, is_listener: bool) -> (i64, i64) {
 }
 
 pub(super) fn is_string(oid: i64) -> bool {
-    by_oid(oid).is_some_and(|own| own.category == "S")
+    by_oid(oid).is_some_and(|pg_type| pg_type.category == "S")
 }
 
 /// Returns the OID of a PostgreSQL type, given its short or SQL name.
@@ -177,7 +177,7 @@ pub(super) fn name(oid: i64) -> Option<String> {
 pub(super) fn by_name(name: &str) -> Option<i64> {
     let name = name.trim().to_ascii_lowercase();
     let name = name.strip_prefix("pg_catalog.").unwrap_or(&name);
-    let found = |name: &str| {
+    let lookup = |name: &str| {
         let name = match name.split('(').next().unwrap_or(name).trim_matches(['"', ' ']) {
             "int" => "int4",
             "decimal" => "numeric",
@@ -187,18 +187,18 @@ pub(super) fn by_name(name: &str) -> Option<i64> {
         TYPES.iter().find(|t| t.name == name || t.sql_name == name)
     };
     match name.strip_suffix("[]").or_else(|| name.strip_prefix('_')) {
-        Some(inner) => found(inner).map(|t| t.list),
-        None => found(name).map(|t| t.oid),
+        Some(inner) => lookup(inner).map(|t| t.list),
+        None => lookup(name).map(|t| t.oid),
     }
 }
 
 /// Returns the SQL name of a type, including precision and scale.
 pub(super) fn sql_name(oid: i64, digits: Option<i64>) -> String {
-    let (found, suffix) = match by_oid(oid) {
+    let (pg_type, suffix) = match by_oid(oid) {
         Some(t) => (Some(t), ""),
         None => (by_list(oid), "[]"),
     };
-    match (found, digits.filter(|d| *d >= 4)) {
+    match (pg_type, digits.filter(|d| *d >= 4)) {
         (Some(t), Some(d)) if t.oid == 1_700 => {
             format!("numeric({},{}){suffix}", (d - 4) >> 16, (d - 4) & 0xffff)
         }

@@ -71,7 +71,7 @@ fn offset(text: &str) -> Option<i64> {
 pub(crate) struct ApplySessionZone;
 
 /// Returns the session's zone, unless it is UTC.
-fn own(config: &ConfigOptions) -> Option<&str> {
+fn non_utc_zone(config: &ConfigOptions) -> Option<&str> {
     config.execution.time_zone.as_deref().filter(|zone| !UTC.contains(zone))
 }
 
@@ -86,9 +86,9 @@ impl FunctionRewrite for ApplySessionZone {
         schema: &DFSchema,
         config: &ConfigOptions,
     ) -> DfResult<Transformed<Expr>> {
-        let Some(zone) = own(config) else { return Ok(Transformed::no(expr)) };
+        let Some(zone) = non_utc_zone(config) else { return Ok(Transformed::no(expr)) };
         let in_other = |t: &DataType| match t {
-            DataType::Timestamp(unit, Some(own)) if own.as_ref() != zone => {
+            DataType::Timestamp(unit, Some(type_zone)) if type_zone.as_ref() != zone => {
                 Some(DataType::Timestamp(*unit, Some(zone.into())))
             }
             _ => None,
@@ -105,10 +105,10 @@ impl FunctionRewrite for ApplySessionZone {
             return Ok(Transformed::yes(expr));
         }
         if let Expr::Cast(inner) = &mut expr {
-            let Some(own) = in_other(inner.field.data_type()) else {
+            let Some(zoned_type) = in_other(inner.field.data_type()) else {
                 return Ok(Transformed::no(expr));
             };
-            inner.field = Arc::new(inner.field.as_ref().clone().with_data_type(own));
+            inner.field = Arc::new(inner.field.as_ref().clone().with_data_type(zoned_type));
             return Ok(Transformed::yes(expr));
         }
         if !matches!(
@@ -121,7 +121,7 @@ impl FunctionRewrite for ApplySessionZone {
             return Ok(Transformed::no(expr));
         }
         Ok(match expr.get_type(schema).ok().as_ref().and_then(in_other) {
-            Some(own) => Transformed::yes(cast(expr, own)),
+            Some(zoned_type) => Transformed::yes(cast(expr, zoned_type)),
             None => Transformed::no(expr),
         })
     }
@@ -142,8 +142,8 @@ impl CastToLocalTime {
     fn read(&self, mut expr: Expr, schema: &DFSchema) -> DfResult<Transformed<Expr>> {
         let Expr::Cast(inner) = &mut expr else { return Ok(Transformed::no(expr)) };
         let wanted = inner.field.data_type();
-        let own = inner.expr.get_type(schema)?;
-        match (wanted, own) {
+        let source_type = inner.expr.get_type(schema)?;
+        match (wanted, source_type) {
             (DataType::Timestamp(_, None), DataType::Timestamp(_, Some(zone))) => {
                 let instant = cast(
                     std::mem::take(inner.expr.as_mut()),
@@ -163,7 +163,7 @@ impl AnalyzerRule for CastToLocalTime {
     }
 
     fn analyze(&self, plan: LogicalPlan, config: &ConfigOptions) -> DfResult<LogicalPlan> {
-        if own(config).is_none() {
+        if non_utc_zone(config).is_none() {
             return Ok(plan);
         }
         let read = plan.transform_up_with_subqueries(|node| {

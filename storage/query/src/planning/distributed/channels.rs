@@ -54,7 +54,7 @@ impl RouteTasksHandler for Routes {
 #[derive(Clone)]
 pub(super) struct Channels {
     cluster: Arc<Cluster>,
-    own: NodeId,
+    local_node: NodeId,
     query: Uuid,
     ticket: HeaderValue,
     /// Reports a lost worker immediately. The library reports it only after the last row.
@@ -70,7 +70,7 @@ impl Channels {
         let json = serde_json::to_vec(ticket).map_err(|e| internal_datafusion_err!("{e}"))?;
         Ok(Self {
             cluster: Arc::clone(&resources.cluster),
-            own: resources.options().node,
+            local_node: resources.options().node,
             query: ticket.id,
             ticket: HeaderValue::from_bytes(&json).map_err(|e| internal_datafusion_err!("{e}"))?,
             failures,
@@ -122,7 +122,7 @@ struct Connection {
 impl Connection {
     async fn control(self, commands: Commands) -> DfResult<Reports> {
         let headers = self.channels.headers();
-        if self.node == self.channels.own {
+        if self.node == self.channels.local_node {
             let worker = self.channels.local()?;
             let commands = commands.map(Ok).boxed();
             return worker.coordinator_channel(headers, commands).boxed().await;
@@ -136,7 +136,7 @@ impl Connection {
         metrics: ExecutionPlanMetricsSet,
         context: Arc<TaskContext>,
     ) -> DfResult<Batches> {
-        if self.node == self.channels.own {
+        if self.node == self.channels.local_node {
             let (streams, _) = self.channels.local()?.execute_task(request).boxed().await?;
             return Ok(stream::select_all(streams).boxed());
         }

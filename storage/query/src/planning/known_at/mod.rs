@@ -69,8 +69,8 @@ pub(crate) fn known_at_except(
     earlier: i64,
 ) -> Result<Planner, Error> {
     let only = Some(table.to_owned());
-    let held = PastTables { planner: caller.clone(), since: None, at: earlier, only };
-    known_at(caller, at)?.with_substitute(Arc::new(held))
+    let past_tables = PastTables { planner: caller.clone(), since: None, at: earlier, only };
+    known_at(caller, at)?.with_substitute(Arc::new(past_tables))
 }
 
 /// Returns a session in which change tables have only the rows committed after `since` and up

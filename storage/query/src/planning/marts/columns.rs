@@ -193,8 +193,8 @@ impl Walk {
 
     fn named(&self, column: &Column) -> Origins {
         let mut inputs = self.inputs.iter().rev();
-        let found = inputs.find_map(|(schema, all)| all.get(schema.maybe_index_of_column(column)?));
-        found.cloned().unwrap_or_default()
+        let origins = inputs.find_map(|(schema, all)| all.get(schema.maybe_index_of_column(column)?));
+        origins.cloned().unwrap_or_default()
     }
 
     fn scan(&mut self, scan: &TableScan) -> Result<Vec<Origins>> {
@@ -228,10 +228,10 @@ impl Walk {
             return self.plan(computed.planned.plan());
         }
         let (columns, rows) = match computed.origins.get() {
-            Some(known) => known,
+            Some(cached) => cached,
             None => {
-                let found = origins_of(computed.planned.plan())?;
-                computed.origins.get_or_init(|| found)
+                let traced = origins_of(computed.planned.plan())?;
+                computed.origins.get_or_init(|| traced)
             }
         };
         self.rows.extend(rows.iter().cloned());
@@ -240,15 +240,15 @@ impl Walk {
 
     /// Terminates because the sets only grow, within a finite set of origins.
     fn fixpoint(&mut self, query: &RecursiveQuery) -> Result<Vec<Origins>> {
-        let mut known = self.plan(&query.static_term)?;
+        let mut accumulated = self.plan(&query.static_term)?;
         loop {
-            let before = known.clone();
-            self.recursive.insert(query.name.clone(), known.clone());
-            for (column, more) in known.iter_mut().zip(self.plan(&query.recursive_term)?) {
+            let before = accumulated.clone();
+            self.recursive.insert(query.name.clone(), accumulated.clone());
+            for (column, more) in accumulated.iter_mut().zip(self.plan(&query.recursive_term)?) {
                 column.extend(more);
             }
-            if known == before {
-                return Ok(known);
+            if accumulated == before {
+                return Ok(accumulated);
             }
         }
     }
@@ -267,10 +267,10 @@ impl Walk {
 
     fn origins(&mut self, expr: &Expr, role: Role) -> Result<Origins> {
         // An explicit stack, because a long sum is a deep tree.
-        let mut found = Origins::new();
+        let mut origins = Origins::new();
         let mut open = vec![(expr, role)];
         while let Some((expr, role)) = open.pop() {
-            let own = match expr {
+            let direct = match expr {
                 _ if self.trace.is_some() && counts_columns(expr) => continue,
                 Expr::Column(column) | Expr::OuterReferenceColumn(_, column) => self.named(column),
                 Expr::ScalarSubquery(subquery) => self.subquery(subquery, Some(Role::Identity))?,
@@ -279,21 +279,21 @@ impl Walk {
                 Expr::Exists(e) => self.subquery(&e.subquery, None)?,
                 _ => Origins::new(),
             };
-            found.extend(in_role(own, role));
-            open.extend(operands(expr)?.into_iter().map(|(operand, own)| (operand, role.max(own))));
+            origins.extend(in_role(direct, role));
+            open.extend(operands(expr)?.into_iter().map(|(operand, operand_role)| (operand, role.max(operand_role))));
         }
-        Ok(found)
+        Ok(origins)
     }
 
     /// Returns what determines the rows of a subquery, and its values if they have a role.
     fn subquery(&mut self, subquery: &Subquery, values: Option<Role>) -> Result<Origins> {
         let outer = std::mem::take(&mut self.rows);
         let columns = self.plan(&subquery.subquery)?;
-        let mut found = std::mem::replace(&mut self.rows, outer);
+        let mut origins = std::mem::replace(&mut self.rows, outer);
         if let Some(role) = values {
-            found.extend(columns.into_iter().flat_map(|column| in_role(column, role)));
+            origins.extend(columns.into_iter().flat_map(|column| in_role(column, role)));
         }
-        Ok(found)
+        Ok(origins)
     }
 }
 

@@ -23,12 +23,12 @@ pub(super) fn uses_date(planned: &Planned, reads: &[(Layer, String)]) -> Result<
 
 /// The planner has already evaluated the bounds of a series, which may have used the date.
 fn has_series(plan: &LogicalPlan) -> bool {
-    let mut found = false;
+    let mut has_series = false;
     let walk = plan.apply_with_subqueries(|node| {
-        found |= matches!(node, LogicalPlan::TableScan(scan) if is_series(scan));
+        has_series |= matches!(node, LogicalPlan::TableScan(scan) if is_series(scan));
         Ok(TreeNodeRecursion::Continue)
     });
-    found || walk.is_err()
+    has_series || walk.is_err()
 }
 
 fn uses_build_columns(plan: &LogicalPlan) -> bool {

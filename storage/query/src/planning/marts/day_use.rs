@@ -32,10 +32,10 @@ fn asks_for_days(origin: &Origin) -> bool {
 
 /// Collects the tables in which a second copy of each row could change the query's result.
 /// `matters` is whether that is true of the rows of `plan`.
-fn find_repeated(plan: &LogicalPlan, matters: bool, found: &mut BTreeSet<String>) {
+fn find_repeated(plan: &LogicalPlan, matters: bool, repeated: &mut BTreeSet<String>) {
     let matters = match plan {
         LogicalPlan::TableScan(scan) if matters => {
-            found.extend(table_of(scan).map(|(_, name)| name));
+            repeated.extend(table_of(scan).map(|(_, name)| name));
             return;
         }
         LogicalPlan::Aggregate(aggregate) => aggregate.aggr_expr.iter().any(counts_rows),
@@ -47,10 +47,10 @@ fn find_repeated(plan: &LogicalPlan, matters: bool, found: &mut BTreeSet<String>
     let _ = plan.apply_expressions(|expr| {
         expr.apply(|expr| {
             match expr {
-                Expr::ScalarSubquery(query) => find_repeated(&query.subquery, true, found),
-                Expr::InSubquery(e) => find_repeated(&e.subquery.subquery, false, found),
-                Expr::SetComparison(e) => find_repeated(&e.subquery.subquery, false, found),
-                Expr::Exists(e) => find_repeated(&e.subquery.subquery, false, found),
+                Expr::ScalarSubquery(query) => find_repeated(&query.subquery, true, repeated),
+                Expr::InSubquery(e) => find_repeated(&e.subquery.subquery, false, repeated),
+                Expr::SetComparison(e) => find_repeated(&e.subquery.subquery, false, repeated),
+                Expr::Exists(e) => find_repeated(&e.subquery.subquery, false, repeated),
                 _ => {}
             }
             Ok(TreeNodeRecursion::Continue)
@@ -59,7 +59,7 @@ fn find_repeated(plan: &LogicalPlan, matters: bool, found: &mut BTreeSet<String>
     let only_tests_right = matches!(plan, LogicalPlan::Join(join)
         if matches!(join.join_type, JoinType::LeftSemi | JoinType::LeftAnti));
     for (at, input) in plan.inputs().into_iter().enumerate() {
-        find_repeated(input, matters && (at == 0 || !only_tests_right), found);
+        find_repeated(input, matters && (at == 0 || !only_tests_right), repeated);
     }
 }
 

@@ -53,8 +53,8 @@ fn state_of<'a>(
         // Without an instant, the plans are only examined.
         let Some(at) = reader.overlay.known_at else { return Ok(0) };
         let key = format!("{} {}.{}", pack.pack.hash(), mart.layer, mart.name);
-        let known = replay.states.lock().get(&key).copied();
-        if let Some(state) = known {
+        let cached = replay.states.lock().get(&key).copied();
+        if let Some(state) = cached {
             return Ok(state);
         }
         let shape = shape::shape(reader, pack, mart).await?;

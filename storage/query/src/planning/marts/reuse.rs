@@ -50,16 +50,16 @@ pub(crate) async fn plan(
     let shapes = Arc::clone(&scope.resources.shapes);
     let key = (scope.tenant, key);
     let reuse = Arc::new(Reuse { shapes, key, providers, stage: "optimized" });
-    let own = Arc::clone(&reuse);
-    if let Some(known) = reuse.shapes.plans.get(&key) {
-        let work = async move { bind(&known, &own.providers) };
+    let shared = Arc::clone(&reuse);
+    if let Some(cached) = reuse.shapes.plans.get(&key) {
+        let work = async move { bind(&cached, &shared.providers) };
         let plan = planner.run_on_query_pool(Box::pin(work)).await?;
         count("planned");
         return Ok(Planned::new(plan).returning(result_types(scope)).reusing(reuse));
     }
     let planned = planner.plan(sql).await?;
     let plan = planned.plan().clone();
-    let template = planner.run_on_query_pool(Box::pin(async move { own.template(&plan) }));
+    let template = planner.run_on_query_pool(Box::pin(async move { shared.template(&plan) }));
     let Some((template, bytes)) = template.await? else { return Ok(planned) };
     reuse.shapes.plans.put(key, Arc::new(template), bytes);
     Ok(planned.reusing(reuse))
@@ -92,9 +92,9 @@ impl Reuse {
         optimize: &dyn Fn() -> Result<Typed, Error>,
     ) -> Result<Typed, Error> {
         let key = (self.key, state.config_options().optimizer.max_passes);
-        if let Some(known) = self.shapes.optimized.get(&key) {
+        if let Some(cached) = self.shapes.optimized.get(&key) {
             count(self.stage);
-            return Ok(Typed { plan: bind(&known.plan, &self.providers)?, ..Typed::clone(&known) });
+            return Ok(Typed { plan: bind(&cached.plan, &self.providers)?, ..Typed::clone(&cached) });
         }
         let typed = optimize()?;
         if let Some((plan, bytes)) = self.template(&typed.plan)? {
@@ -151,13 +151,13 @@ async fn inputs(
 ) -> Result<Option<(u64, Providers)>, Error> {
     let scope = &planner.scope;
     // The types of the stored columns select the meaning of a division.
-    let Some(own) = scope.find(mart.layer, &mart.name)? else { return Ok(None) };
+    let Some(stored_table) = scope.find(mart.layer, &mart.name)? else { return Ok(None) };
     let mut outer = Box::new(scope.clone());
     outer.overlay.chain.clear();
     let shape = shape::mart_shape(&outer, pack, mart).await.ok();
     let Some(shape) = shape.filter(|shape| shape.is_repeatable) else { return Ok(None) };
     let mut digest = DefaultHasher::new();
-    (shape::digest(scope, pack, mart)?, sql, &own.schema_ipc).hash(&mut digest);
+    (shape::digest(scope, pack, mart)?, sql, &stored_table.schema_ipc).hash(&mut digest);
     shape.is_dated.then(|| scope.overlay.now_us.div_euclid(DAY_US)).hash(&mut digest);
     let mut providers = Providers::new();
     for (layer, name) in &shape.reads {

@@ -44,8 +44,8 @@ pub(super) fn shape<'a>(
 ) -> BoxFuture<'a, Result<Arc<MartShape>, Error>> {
     Box::pin(async move {
         let key = (caller.tenant, digest(caller, pack, mart)?);
-        if let Some(known) = caller.resources.shapes.marts.get(&key) {
-            return Ok(known);
+        if let Some(cached) = caller.resources.shapes.marts.get(&key) {
+            return Ok(cached);
         }
         let mut scope = enter(caller, pack, mart)?;
         scope.overlay.rows = MartRows::Empty;
@@ -97,8 +97,8 @@ fn enter(scope: &Scope, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<Scope, Er
 }
 
 fn is_supplement(scope: &Scope, name: &str) -> bool {
-    let Some(own) = &scope.overlay.pack else { return false };
-    own.pack.supplements().any(|(_, supplement)| supplement == name)
+    let Some(current_pack) = &scope.overlay.pack else { return false };
+    current_pack.pack.supplements().any(|(_, supplement)| supplement == name)
 }
 
 async fn plan_shape(scope: &Scope, mart: &Mart, is_builtin: bool) -> Result<MartShape, Error> {
@@ -175,12 +175,12 @@ pub(crate) async fn unstored_mart(
         return empty_mart(&template, pack, mart, name).await.map(Some);
     }
     let Some((pack, mart)) = scope.definition(layer, base)? else { return Ok(None) };
-    let own = scope.overlay.pack.as_ref().filter(|own| own.pack.name() != pack.pack.name());
-    let own = own.and_then(|own| Some((own, own.mart(layer, base)?)));
-    let own = own.or(borrowed.as_ref().map(|((pack, mart), _)| (pack, mart)));
-    if let Some((own, superseded)) = own.filter(|(_, superseded)| superseded.sql != mart.sql) {
+    let current_pack = scope.overlay.pack.as_ref().filter(|loaded| loaded.pack.name() != pack.pack.name());
+    let definition = current_pack.and_then(|loaded| Some((loaded, loaded.mart(layer, base)?)));
+    let definition = definition.or(borrowed.as_ref().map(|((pack, mart), _)| (pack, mart)));
+    if let Some((defining_pack, superseded)) = definition.filter(|(_, superseded)| superseded.sql != mart.sql) {
         scope.note_definitions();
-        return computed(scope, own, superseded, name).await.map(Some);
+        return computed(scope, defining_pack, superseded, name).await.map(Some);
     }
     if pack.has_builtin_name(scope.options.builtin) && scope.meaning_of(layer, base)?.is_some() {
         scope.note_definitions();
@@ -302,8 +302,8 @@ async fn builtin_columns(caller: &Planner, planned: &Planned) -> Result<SchemaRe
         let mut digest = std::hash::DefaultHasher::new();
         planned.plan().hash(&mut digest);
         let cache = &planner.scope.resources.shapes.columns;
-        if let Some(known) = cache.get(&digest.finish()) {
-            return Ok(known);
+        if let Some(cached) = cache.get(&digest.finish()) {
+            return Ok(cached);
         }
         let schema = planned.analyzed_schema(&planner.state)?;
         let bytes = schema.fields().len() * NAME_BYTES;

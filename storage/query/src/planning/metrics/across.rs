@@ -36,8 +36,8 @@ pub(super) fn aggregate(
     let mut branches: Vec<Branch> = Vec::new();
     for (model, peers) in models {
         let is_own = |call: &&Call| call.model.as_deref() == model && call.peers == *peers;
-        let own = calls.iter().filter(is_own).cloned().collect();
-        branches.push(plan(rows.of(model)?, own)?);
+        let model_calls = calls.iter().filter(is_own).cloned().collect();
+        branches.push(plan(rows.of(model)?, model_calls)?);
     }
     let mut columns = vec![keys.to_vec(); branches.len()];
     let mut functions = Vec::new();
@@ -73,8 +73,8 @@ pub(super) fn count_none_as_zero(values: &mut [Expr], calls: &[Call]) {
 }
 
 /// Fails if the values of a selected dimension cannot be matched between two models.
-pub(super) fn require_same_types(own: &Rows, other: &Rows) -> DfResult<()> {
-    for name in &own.model.dimensions {
+pub(super) fn require_same_types(first: &Rows, other: &Rows) -> DfResult<()> {
+    for name in &first.model.dimensions {
         let of = |rows: &Rows| {
             let field = rows.plan.schema().field_with_unqualified_name(name).ok()?;
             Some(match field.data_type() {
@@ -85,11 +85,11 @@ pub(super) fn require_same_types(own: &Rows, other: &Rows) -> DfResult<()> {
                 of => of.clone(),
             })
         };
-        if let Some((a, b)) = of(own).zip(of(other)).filter(|(a, b)| a != b) {
+        if let Some((a, b)) = of(first).zip(of(other)).filter(|(a, b)| a != b) {
             return plan_err!(
                 "dimension {name} is {a} in model {} but {b} in model {}; give both the same type \
                  with a computed dimension",
-                own.model.name,
+                first.model.name,
                 other.model.name
             );
         }

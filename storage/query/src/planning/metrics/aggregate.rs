@@ -67,7 +67,7 @@ impl<'a> Grouping<'a> {
         let mut group: Vec<Expr> = aggregate.group_expr.iter().map(unaliased).cloned().collect();
         let written: Vec<Expr> = grouping_set_to_exprlist(&group)?.into_iter().cloned().collect();
         let position = |key: &Expr| {
-            let at = written.iter().position(|known| known == key);
+            let at = written.iter().position(|written_key| written_key == key);
             at.ok_or_else(|| plan_datafusion_err!("argument {key} of GROUPING is not in GROUP BY"))
         };
         let positions = |keys: &[Expr]| keys.iter().map(position).collect::<DfResult<Vec<_>>>();
@@ -202,14 +202,14 @@ impl<'a> Grouping<'a> {
             let keys: Vec<_> = set.iter().map(|at| (*at, &self.keys[*at])).collect();
             let names: Vec<Expr> = set.iter().map(|at| ident(key_name(*at))).collect();
             let (plan, values) =
-                across::aggregate(planner, rows, &names, &calls.list, |own, calls| {
-                    across::require_same_types(rows, own)?;
+                across::aggregate(planner, rows, &names, &calls.list, |model_rows, calls| {
+                    across::require_same_types(rows, model_rows)?;
                     let mut peers = Vec::new();
                     for name in calls.iter().take(1).flat_map(|call| &call.peers) {
                         peers.push(rows.of(name.as_deref())?);
                     }
-                    peers.retain(|p| p.model.name != own.model.name && p.model.time.is_some());
-                    Timeline { planner, selection: self.selection, rows: own, peers }
+                    peers.retain(|p| p.model.name != model_rows.model.name && p.model.time.is_some());
+                    Timeline { planner, selection: self.selection, rows: model_rows, peers }
                         .aggregate(&keys, calls)
                 })?;
             Ok((plan, formula::resolve(&results, &values)?))

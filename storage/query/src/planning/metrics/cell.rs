@@ -49,9 +49,9 @@ pub(crate) fn metric_cell<'a>(
 async fn cell(planner: &Planner, ask: &Bound, metric: &str) -> Result<MetricCell, Error> {
     let model = ask.outline.model.as_str();
     let definitions = table::definitions_containing(&planner.scope, model)?;
-    let found = definitions.model(model).ok_or_else(|| no_model(&definitions, model))?;
-    let measure = Measure::named(found, metric).ok_or_else(|| {
-        let names: Vec<&str> = found.metrics.iter().map(|m| m.name.as_str()).collect();
+    let defined_model = definitions.model(model).ok_or_else(|| no_model(&definitions, model))?;
+    let measure = Measure::named(defined_model, metric).ok_or_else(|| {
+        let names: Vec<&str> = defined_model.metrics.iter().map(|m| m.name.as_str()).collect();
         let message = format!("model {model} has no metric {metric}{}", suggestion(metric, &names));
         Error::new(ErrorCode::NotFound, message)
     })?;
@@ -109,10 +109,10 @@ async fn contributing(
     let mut timings = Vec::new();
     let mut parts = Vec::new();
     for part in measure.formula().parts() {
-        let own = rows::condition(part).map(|sql| rows.value(&sql)).transpose()?;
+        let part_condition = rows::condition(part).map(|sql| rows.value(&sql)).transpose()?;
         let in_period = is_timed
             .then(|| time::belongs(intern(&mut timings, timeline.effective(part.timing, &[]))));
-        parts.push(conjunction(own.into_iter().chain(in_period)).unwrap_or_else(|| lit(true)));
+        parts.push(conjunction(part_condition.into_iter().chain(in_period)).unwrap_or_else(|| lit(true)));
     }
     let plan = match is_timed {
         true => timeline.join(timeline.candidates()?, &[], timings)?,

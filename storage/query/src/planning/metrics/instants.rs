@@ -61,7 +61,7 @@ impl<'a> Instants<'a> {
     pub(super) fn planner(&mut self, instant: Option<i64>) -> DfResult<&Planner> {
         let Some(at) = instant else { return Ok(self.present) };
         Ok(match self.past.entry(at) {
-            Entry::Occupied(known) => known.into_mut(),
+            Entry::Occupied(cached) => cached.into_mut(),
             Entry::Vacant(new) => {
                 new.insert(known_at::known_at(self.present, at).map_err(external)?)
             }

@@ -101,14 +101,14 @@ async fn expand(planner: &Planner, written: LogicalPlan) -> DfResult<Planned> {
 
 /// Returns the first matching node, from the top down.
 fn find(plan: &LogicalPlan, matches: fn(&LogicalPlan) -> bool) -> DfResult<Option<LogicalPlan>> {
-    let mut found = None;
+    let mut first_match = None;
     plan.apply_with_subqueries(|node| {
-        if found.is_none() && matches(node) {
-            found = Some(node.clone());
+        if first_match.is_none() && matches(node) {
+            first_match = Some(node.clone());
         }
-        Ok(if found.is_some() { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
+        Ok(if first_match.is_some() { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
     })?;
-    Ok(found)
+    Ok(first_match)
 }
 
 /// Returns a plan with the columns of `read` that has one branch for each `known_at` instant.

@@ -33,7 +33,7 @@ pub(super) fn outputs(plan: &LogicalPlan) -> Vec<Expr> {
 
 /// Returns the position of an item, after appending it if it is new.
 pub(super) fn intern<T: PartialEq>(items: &mut Vec<T>, item: T) -> usize {
-    items.iter().position(|known| *known == item).unwrap_or_else(|| {
+    items.iter().position(|listed| *listed == item).unwrap_or_else(|| {
         items.push(item);
         items.len() - 1
     })
@@ -75,25 +75,25 @@ pub(super) fn subquery(expr: &Expr) -> Option<&Subquery> {
 
 /// Returns the columns that an expression reads, including the outer references of its subqueries.
 pub(super) fn columns_of(expr: &Expr) -> Vec<Column> {
-    let mut found = Vec::new();
+    let mut columns = Vec::new();
     // The visitors cannot fail.
     let _ = expr.apply(|e| {
         if let Expr::Column(column) = e {
-            found.push(column.clone());
+            columns.push(column.clone());
         }
         let Some(query) = subquery(e) else { return Ok(TreeNodeRecursion::Continue) };
         query.subquery.apply_with_subqueries(|node| {
             node.apply_expressions(|inner| {
                 inner.apply(|inner| {
                     if let Expr::OuterReferenceColumn(_, column) = inner {
-                        found.push(column.clone());
+                        columns.push(column.clone());
                     }
                     Ok(TreeNodeRecursion::Continue)
                 })
             })
         })
     });
-    found
+    columns
 }
 
 /// Concatenates the branches under the column names and types of `schema`.
@@ -116,11 +116,11 @@ pub(super) fn conform(mut branches: Vec<Branch>, schema: &DFSchema) -> DfResult<
         (LogicalPlan::Union(Union::try_new_with_loose_types(inputs)?), columns)
     };
     let columns = columns.into_iter().zip(schema.fields()).map(|(mut column, field)| {
-        let own = field.data_type();
+        let data_type = field.data_type();
         if field.metadata().contains_key(TOTAL) {
-            column = noted(column, own.clone(), notes::NUMERIC);
+            column = noted(column, data_type.clone(), notes::NUMERIC);
         }
-        if own.is_numeric() { noted(column, own.clone(), notes::LISTED) } else { column }
+        if data_type.is_numeric() { noted(column, data_type.clone(), notes::LISTED) } else { column }
     });
     let columns = columns.zip(schema.columns());
     project(plan, columns.map(|(e, name)| e.alias_qualified(name.relation, name.name)).collect())

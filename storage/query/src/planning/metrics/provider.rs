@@ -122,8 +122,8 @@ impl SchemaProvider for Models {
             definitions.model(name).ok_or_else(|| external(no_model(&definitions, name)))?;
         self.0.access.require(SCHEMA, model.defined_name()).map_err(external)?;
         let key = fingerprint(&self.0, model, &definitions).map_err(external)?;
-        if let Some(known) = TABLES.get(&key) {
-            return Ok(Some(known));
+        if let Some(cached) = TABLES.get(&key) {
+            return Ok(Some(cached));
         }
         let planner = Planner::of(&self.0.unrestricted())
             .and_then(|s| s.with_empty_marts())
@@ -232,9 +232,9 @@ pub(super) async fn totals(
     for (at, measure) in measures.into_iter().enumerate() {
         results.push(calls.measure(measure, None)?.alias(format!("result{at}")));
     }
-    let (plan, values) = across::aggregate(planner, &rows, &[], &calls.list, |own, calls| {
+    let (plan, values) = across::aggregate(planner, &rows, &[], &calls.list, |model_rows, calls| {
         let functions = calls.into_iter().map(|call| call.function).collect();
-        formula::aggregate(own.plan.clone(), Vec::new(), functions)
+        formula::aggregate(model_rows.plan.clone(), Vec::new(), functions)
     })?;
     project(plan, formula::resolve(&results, &values)?)
 }

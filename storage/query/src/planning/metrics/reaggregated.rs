@@ -20,26 +20,26 @@ pub(super) type Names = BTreeSet<String>;
 
 /// Examines a plan in which models have not been expanded.
 pub(super) fn find(plan: &LogicalPlan) -> DfResult<Names> {
-    let mut found = Names::new();
-    trace(plan, &mut found)?;
-    Ok(found)
+    let mut reaggregated = Names::new();
+    trace(plan, &mut reaggregated)?;
+    Ok(reaggregated)
 }
 
 /// Returns the metrics from which each column of a plan is computed.
-fn trace(plan: &LogicalPlan, found: &mut Names) -> DfResult<Vec<Names>> {
-    plan.apply_subqueries(|query| trace(query, found).map(|_| TreeNodeRecursion::Continue))?;
+fn trace(plan: &LogicalPlan, reaggregated: &mut Names) -> DfResult<Vec<Names>> {
+    plan.apply_subqueries(|query| trace(query, reaggregated).map(|_| TreeNodeRecursion::Continue))?;
     if let LogicalPlan::TableScan(scan) = plan {
         let table = ModelTable::of(scan);
-        let own = |name: &String| {
+        let metric_of = |name: &String| {
             let measure = Measure::named(&table.as_ref()?.model, name)?;
             measure.lacks_rate().map(|_| name.clone())
         };
         let fields = plan.schema().fields().iter();
-        return Ok(fields.map(|field| Names::from_iter(own(field.name()))).collect());
+        return Ok(fields.map(|field| Names::from_iter(metric_of(field.name()))).collect());
     }
     let mut below = Vec::new();
     for input in plan.inputs() {
-        below.push(trace(input, found)?);
+        below.push(trace(input, reaggregated)?);
     }
     let calls = match plan {
         LogicalPlan::Aggregate(aggregate) if !is_read(plan) => &aggregate.aggr_expr[..],
@@ -47,7 +47,7 @@ fn trace(plan: &LogicalPlan, found: &mut Names) -> DfResult<Vec<Names>> {
         _ => &[],
     };
     for argument in calls.iter().flat_map(aggregated) {
-        found.extend(read(argument, plan, &below)?);
+        reaggregated.extend(read(argument, plan, &below)?);
     }
     let mut columns = Vec::new();
     for at in 0..plan.schema().fields().len() {

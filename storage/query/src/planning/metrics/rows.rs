@@ -156,13 +156,13 @@ impl Rows {
     /// Returns the rows of another model, or these for `None`.
     pub(super) fn of(&self, model: Option<&str>) -> DfResult<&Self> {
         let Some(name) = model else { return Ok(self) };
-        let found = self.others.iter().find(|rows| rows.model.name == name);
-        found.ok_or_else(|| internal_datafusion_err!("model {name} was not selected"))
+        let model_rows = self.others.iter().find(|rows| rows.model.name == name);
+        model_rows.ok_or_else(|| internal_datafusion_err!("model {name} was not selected"))
     }
 
     /// Returns the column that has the value of an SQL expression.
     pub(super) fn value(&self, sql: &str) -> DfResult<Expr> {
-        let at = self.values.iter().position(|known| known == sql);
+        let at = self.values.iter().position(|value| value == sql);
         let at = at.ok_or_else(|| internal_datafusion_err!("{sql} was not selected"))?;
         Ok(Expr::from(self.plan.schema().qualified_field(at)))
     }
@@ -374,13 +374,13 @@ fn join_clause(join: &Join, at: usize) -> String {
     let mut items = Vec::new();
     let mut keys = Vec::new();
     let mut on = Vec::new();
-    for (key, (theirs, ours)) in join.on.iter().enumerate() {
-        items.push(format!("t.{} AS __on{at}_{key}", quote::identifier(theirs)));
-        keys.push(format!("t.{}", quote::identifier(theirs)));
-        on.push(format!("{} = __on{at}_{key}", quote::identifier(ours)));
+    for (key, (joined_column, model_column)) in join.on.iter().enumerate() {
+        items.push(format!("t.{} AS __on{at}_{key}", quote::identifier(joined_column)));
+        keys.push(format!("t.{}", quote::identifier(joined_column)));
+        on.push(format!("{} = __on{at}_{key}", quote::identifier(model_column)));
     }
-    for (name, theirs) in &join.take {
-        items.push(format!("min(t.{}) AS {}", quote::identifier(theirs), quote::identifier(name)));
+    for (name, joined_column) in &join.take {
+        items.push(format!("min(t.{}) AS {}", quote::identifier(joined_column), quote::identifier(name)));
     }
     format!(
         " LEFT JOIN (SELECT {}, count(*) AS {MATCHES}{at} FROM {} AS t GROUP BY {}) AS {JOIN}{at} ON {}",
@@ -405,7 +405,7 @@ fn check_matches(plan: LogicalPlan, model: &Model) -> DfResult<LogicalPlan> {
         let at: usize = column.relation.as_ref()?.table().strip_prefix(JOIN)?.parse().ok()?;
         let join = model.joins.get(at)?;
         join.take.iter().find(|(name, _)| *name == column.name)?;
-        let keys: Vec<&str> = join.on.iter().map(|(theirs, _)| theirs.as_str()).collect();
+        let keys: Vec<&str> = join.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
         let message = format!(
             "a row of model {} matches more than one row of {} on ({}); remove the duplicates, or \
              join on a unique key in {}",
@@ -438,18 +438,18 @@ fn check_matches(plan: LogicalPlan, model: &Model) -> DfResult<LogicalPlan> {
 
 /// Returns whether a plan computes with timestamps, so that the session's zone may affect it.
 fn depends_on_zone(plan: &LogicalPlan) -> DfResult<bool> {
-    let mut found = false;
+    let mut uses_zone = false;
     plan.apply_with_subqueries(|node| {
-        found |= dates::are_scanned(node);
+        uses_zone |= dates::are_scanned(node);
         let schema = merge_schema(&node.inputs());
         let is_zoned = |e: &Expr| {
             Ok(matches!(e.get_type(&schema), Ok(DataType::Timestamp(_, Some(_))))
                 || matches!(e, Expr::ScalarFunction(f) if f.func.signature().volatility == Volatility::Stable))
         };
         node.apply_expressions(|e| {
-            found |= !matches!(unaliased(e), Expr::Column(_)) && e.exists(is_zoned)?;
+            uses_zone |= !matches!(unaliased(e), Expr::Column(_)) && e.exists(is_zoned)?;
             Ok(TreeNodeRecursion::Continue)
         })
     })?;
-    Ok(found)
+    Ok(uses_zone)
 }

@@ -122,7 +122,7 @@ impl Selection {
             Expr::ScalarSubquery(query) => query,
             Expr::OuterReferenceColumn(_, column) => {
                 match self.schema.maybe_index_of_column(column).map(|at| &self.columns[at]) {
-                    Some(Expr::Column(own)) => *column = own.clone(),
+                    Some(Expr::Column(source)) => *column = source.clone(),
                     Some(_) => {
                         return plan_err!(
                             "a subquery cannot refer to {}, which is computed from a model; \

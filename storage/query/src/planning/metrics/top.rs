@@ -87,7 +87,7 @@ fn selection(plan: &LogicalPlan, mut used: Positions) -> DfResult<Option<Logical
         {
             return match without_join(join, &used, &join.left, &join.right)? {
                 None => without_join(join, &used, &join.right, &join.left),
-                found => Ok(found),
+                simplified => Ok(simplified),
             };
         }
         LogicalPlan::TableScan(_) => return Ok(is_read(&plan).then_some(plan)),

@@ -345,8 +345,8 @@ impl Planner {
     /// Returns the result schema of a query without running it.
     #[boxed]
     pub(crate) async fn schema(&self, planned: &Planned) -> Result<SchemaRef, Error> {
-        if let Some(known) = planned.cached_schema() {
-            return Ok(known);
+        if let Some(cached) = planned.cached_schema() {
+            return Ok(cached);
         }
         let planner = self.clone();
         let planned = planned.clone();

@@ -93,19 +93,19 @@ pub(super) async fn expand_searches(
         return Err(invalid(format!("a statement can contain at most {MAX_SEARCHES} searches")));
     }
     let tables = MemorySchemaProvider::new();
-    let own = MemoryCatalogProvider::new();
+    let catalog = MemoryCatalogProvider::new();
     for (number, call) in calls.0.into_iter().enumerate() {
         let index = planner.scope.required_index(&call.index).await?;
         let table = Arc::new(Box::pin(SearchTable::new(planner, index, call)).await?);
         tables.register_table(table_name(&view, number), table).map_err(|e| query_error(&e))?;
     }
-    own.register_schema(SEARCH_CATALOG, Arc::new(tables)).map_err(|e| query_error(&e))?;
+    catalog.register_schema(SEARCH_CATALOG, Arc::new(tables)).map_err(|e| query_error(&e))?;
     let catalogs = MemoryCatalogProviderList::new();
     catalogs.register_catalog(
         planner.scope.slug.clone(),
         Arc::new(TenantCatalog(planner.scope.clone())),
     );
-    catalogs.register_catalog(SEARCH_CATALOG.to_owned(), Arc::new(own));
+    catalogs.register_catalog(SEARCH_CATALOG.to_owned(), Arc::new(catalog));
     let mut state = SessionState::clone(&planner.state);
     state.register_catalog_list(Arc::new(catalogs));
     Ok(Some(Opaque::new(state)))

@@ -189,8 +189,8 @@ impl Searcher {
         if let Query::Vector(vector) = &request.query {
             return Ok(Some(vector.clone()));
         }
-        let own = like.iter().flat_map(|like| chunks(&like.text, &self.open.definition.chunking));
-        if let Some(stored) = vectors.mean(own.map(text_id))? {
+        let passages = like.iter().flat_map(|like| chunks(&like.text, &self.open.definition.chunking));
+        if let Some(stored) = vectors.mean(passages.map(text_id))? {
             return Ok(Some(stored));
         }
         let Some(words) = words.filter(|words| !words.trim().is_empty()) else { return Ok(None) };
@@ -339,11 +339,11 @@ impl Like {
     fn alike(&self, rows: &RecordBatch, count: usize) -> Result<StringArray> {
         let mut alike = vec![Vec::new(); count];
         for name in &self.columns {
-            let own = ScalarValue::try_from_array(column(&self.values, name)?, 0)
+            let key_value = ScalarValue::try_from_array(column(&self.values, name)?, 0)
                 .map_err(StorageError::query)?;
             for (row, names) in alike.iter_mut().enumerate() {
-                if !own.is_null()
-                    && own.eq_array(column(rows, name)?, row).map_err(StorageError::query)?
+                if !key_value.is_null()
+                    && key_value.eq_array(column(rows, name)?, row).map_err(StorageError::query)?
                 {
                     names.push(name.as_str());
                 }

@@ -41,22 +41,22 @@ impl fmt::Debug for SearchTable {
 
 impl SearchTable {
     pub(super) async fn new(planner: &Planner, open: OpenIndex, call: Call) -> Result<Self, Error> {
-        let own = [(RANK, DataType::Int64), (SCORE, DataType::Float64), (PASSAGE, DataType::Utf8)];
+        let hit_columns = [(RANK, DataType::Int64), (SCORE, DataType::Float64), (PASSAGE, DataType::Utf8)];
         let alike = (call.function == Function::Similar).then_some((ALIKE, DataType::Utf8));
         let mut fields: Vec<Field> =
-            own.into_iter().chain(alike).map(|(name, of)| Field::new(name, of, true)).collect();
+            hit_columns.into_iter().chain(alike).map(|(name, of)| Field::new(name, of, true)).collect();
         let index = &open.definition;
-        let (own, hides_rows) =
+        let (search_planner, hides_rows) =
             for_search(planner, index, call.function == Function::Similar).await?;
         let rows = planner.scope.indexed_rows(index)?;
         for field in rows.schema.fields().iter().filter(|field| !is_hidden(field.name())) {
-            if fields.iter().all(|own| own.name() != field.name()) {
+            if fields.iter().all(|listed| listed.name() != field.name()) {
                 fields.push(field.as_ref().clone());
             }
         }
         fields.push(Field::new(KEY, DataType::Utf8, true));
-        let reader = own.scope.access.sees_keys.then(|| planner.clone());
-        let searcher = Arc::new(Searcher { planner: own, reader, hides_rows, open, rows });
+        let reader = search_planner.scope.access.sees_keys.then(|| planner.clone());
+        let searcher = Arc::new(Searcher { planner: search_planner, reader, hides_rows, open, rows });
         Ok(Self { searcher, call, schema: Arc::new(Schema::new(fields)) })
     }
 
@@ -117,14 +117,14 @@ pub(crate) fn has_condition(node: &LogicalPlan) -> bool {
 
 /// Returns the names and types of a plan's search parameters.
 pub(crate) fn parameters(plan: &LogicalPlan) -> DfResult<Vec<(String, Option<DataType>)>> {
-    let mut found = Vec::new();
+    let mut parameters = Vec::new();
     plan.apply_with_subqueries(|node| {
         if let Some(search) = SearchTable::scanned_by(node) {
-            found.extend(search.call.parameters().map(|(n, of)| (format!("${n}"), of)));
+            parameters.extend(search.call.parameters().map(|(n, of)| (format!("${n}"), of)));
         }
         Ok(TreeNodeRecursion::Continue)
     })?;
-    Ok(found)
+    Ok(parameters)
 }
 
 /// Binds values to a plan's search parameters.

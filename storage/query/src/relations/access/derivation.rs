@@ -77,8 +77,8 @@ impl Derivation {
         let mut new = Self::default();
         let table = Source::Table(key.to_owned());
         for (name, origins) in &self.columns {
-            let own = origins.iter().filter(|(source, _)| *source == table);
-            for (key, column) in own.filter_map(|(_, column)| rename(column)) {
+            let table_origins = origins.iter().filter(|(source, _)| *source == table);
+            for (key, column) in table_origins.filter_map(|(_, column)| rename(column)) {
                 new.columns.entry(name.clone()).or_default().insert((Source::Table(key), column));
             }
         }

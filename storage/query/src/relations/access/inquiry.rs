@@ -31,7 +31,7 @@ pub(crate) struct Holder {
 }
 
 fn privilege(keyword: &str) -> Option<Privilege> {
-    PRIVILEGES.iter().find(|(word, _)| word.eq_ignore_ascii_case(keyword)).map(|(_, own)| *own)
+    PRIVILEGES.iter().find(|(word, _)| word.eq_ignore_ascii_case(keyword)).map(|(_, privilege)| *privilege)
 }
 
 impl Holder {
@@ -74,8 +74,8 @@ impl Holder {
                 self.can_query()
             }
             (Some(Privilege::Usage), "bronze") => self.has_on_database("raw"),
-            (Some(own @ (Privilege::Usage | Privilege::Files)), _) => {
-                self.holds(own, &Securable::Schema(schema.to_owned()))
+            (Some(privilege @ (Privilege::Usage | Privilege::Files)), _) => {
+                self.holds(privilege, &Securable::Schema(schema.to_owned()))
             }
             _ => {
                 let is_writable = !is_builtin(schema) || matches!(schema, "gold" | TEMPORARY);
@@ -96,7 +96,7 @@ impl Scope {
             Some(rights) => Arc::clone(&rights.rules),
             None => self.resources.access_rules(self.tenant)?,
         };
-        let (grantee, roles) = if let Some((_, role)) = ROLES.iter().find(|own| own.0 == name) {
+        let (grantee, roles) = if let Some((_, role)) = ROLES.iter().find(|named_role| named_role.0 == name) {
             (None, vec![*role])
         } else if rules.groups.contains_key(name) {
             (Some(Grantee::Group(name.to_owned())), vec![Role::Viewer])
@@ -115,20 +115,20 @@ impl Scope {
 
     /// Returns the session's user, with the session's rights.
     pub(crate) fn own_holder(&self) -> Result<Holder, Error> {
-        let mut own = self.holder(&self.session_settings.user)?.unwrap_or_else(|| {
+        let mut holder = self.holder(&self.session_settings.user)?.unwrap_or_else(|| {
             let rights = Arc::new(Rights { rules: Arc::default(), grantees: BTreeSet::new() });
             Holder { grantee: None, roles: Vec::new(), rights }
         });
         match self.readers_rights() {
             Some(rights) => {
-                own.roles.retain(|role| !matches!(role, Role::Analyst | Role::Engineer));
-                own.roles.push(Role::Viewer);
-                own.rights = Arc::clone(rights);
+                holder.roles.retain(|role| !matches!(role, Role::Analyst | Role::Engineer));
+                holder.roles.push(Role::Viewer);
+                holder.rights = Arc::clone(rights);
             }
-            None if !own.reads_all() => own.roles.push(Role::Analyst),
+            None if !holder.reads_all() => holder.roles.push(Role::Analyst),
             None => {}
         }
-        Ok(own)
+        Ok(holder)
     }
 
     /// Returns the address of a relation, given how it is stored and how it is listed.
@@ -167,7 +167,7 @@ impl Scope {
             }
             _ if is_raw(schema, name) => holder.rights.reads_raw(),
             _ => {
-                let has = |own: &Address| holder.rights.on_table(&own.0, &own.1).contains(&wanted);
+                let has = |address: &Address| holder.rights.on_table(&address.0, &address.1).contains(&wanted);
                 has(address) && self.seeded_table(address)?.as_ref().is_none_or(has)
             }
         })

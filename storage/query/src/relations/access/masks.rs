@@ -30,7 +30,7 @@ pub(crate) struct Masks<'a> {
     scope: &'a Scope,
     rights: &'a Rights,
     /// The user's privileges on that relation.
-    own: &'a Privileges,
+    privileges: &'a Privileges,
     tables: HashMap<String, Option<Arc<Marks>>>,
 }
 
@@ -55,13 +55,13 @@ impl Marks {
     }
 
     /// Returns whether a path reads a value that is masked in any table of the same stream.
-    fn reads_pii(&self, own: &Entity, path: &Path) -> bool {
+    fn reads_pii(&self, entity: &Entity, path: &Path) -> bool {
         self.stored.iter().any(|mask| mask.overlaps(path))
             || self
                 .pinned
                 .iter()
                 .chain([&self.pack])
-                .flat_map(|of| marked_paths(&of.pack, own))
+                .flat_map(|of| marked_paths(&of.pack, entity))
                 .any(|marked| overlap(path, marked))
     }
 
@@ -121,9 +121,9 @@ impl Scope {
                 "{schema}.{name} has the masks of the Silver tables that it reads"
             )));
         };
-        let found = entity(&pack, name)
-            .and_then(|own| Some((own, own.fields().iter().find(|field| field.name == column)?)));
-        let Some((entity, field)) = found else {
+        let definition = entity(&pack, name)
+            .and_then(|entity| Some((entity, entity.fields().iter().find(|field| field.name == column)?)));
+        let Some((entity, field)) = definition else {
             // A dropped column can still mask its copies.
             let has_mask = rules.masks.iter().any(|mask| mask.is_on(table.id, column, None));
             if is_masked || !(has_mask || has_dropped) {
@@ -132,9 +132,9 @@ impl Scope {
             rules.masks.retain(|mask| !mask.is_on(table.id, column, None));
             return Ok(());
         };
-        let own = ColumnMask::new(Some(&table), entity, field);
+        let column_mask = ColumnMask::new(Some(&table), entity, field);
         if is_masked {
-            rules.masks.insert(own);
+            rules.masks.insert(column_mask);
             return Ok(());
         }
         let read = entity.of_record(column).unwrap_or(field);
@@ -146,7 +146,7 @@ impl Scope {
                 && mask.concerns(&table)
                 && source_path(read).is_some_and(|path| mask.overlaps(path));
             if !(is_left
-                || mask.is_on(table.id, column, own.column_id)
+                || mask.is_on(table.id, column, column_mask.column_id)
                 || mask.is_on(table.id, &read.name, None))
             {
                 kept.insert(mask.clone());
@@ -154,8 +154,8 @@ impl Scope {
         }
         rules.masks = kept;
         let nobody = Rights { rules: Arc::new(rules.clone()), grantees: BTreeSet::new() };
-        let held = Privileges::from([Privilege::BypassRls]);
-        match Masks::new(self, &nobody, &held).cause(Layer::Silver, name, column)? {
+        let privileges = Privileges::from([Privilege::BypassRls]);
+        match Masks::new(self, &nobody, &privileges).cause(Layer::Silver, name, column)? {
             None => Ok(()),
             Some(_) if field.pii || field.payload => Err(invalid(format!(
                 "pack {} marks {name}.{column}; pin a version without the mark first",
@@ -218,14 +218,14 @@ impl Scope {
 }
 
 impl<'a> Masks<'a> {
-    pub(crate) fn new(scope: &'a Scope, rights: &'a Rights, own: &'a Privileges) -> Self {
-        Self { scope, rights, own, tables: HashMap::new() }
+    pub(crate) fn new(scope: &'a Scope, rights: &'a Rights, privileges: &'a Privileges) -> Self {
+        Self { scope, rights, privileges, tables: HashMap::new() }
     }
 
     /// Returns whether the user may read values whose origin is unknown.
     pub(crate) fn reads_untraced(&self) -> bool {
         self.rights.reads_raw()
-            || self.own.contains(&Privilege::Unmask) && self.own.contains(&Privilege::BypassRls)
+            || self.privileges.contains(&Privilege::Unmask) && self.privileges.contains(&Privilege::BypassRls)
     }
 
     pub(crate) fn untraced(&self) -> Option<String> {
@@ -237,8 +237,8 @@ impl<'a> Masks<'a> {
     }
 
     fn marks(&mut self, table: &str) -> Result<Option<Arc<Marks>>, Error> {
-        if let Some(known) = self.tables.get(table) {
-            return Ok(known.clone());
+        if let Some(cached) = self.tables.get(table) {
+            return Ok(cached.clone());
         }
         let marks = self.scope.marks(&self.rights.rules, table)?.map(Arc::new);
         self.tables.insert(table.to_owned(), marks.clone());
@@ -284,9 +284,9 @@ impl<'a> Masks<'a> {
         }
         let Some(marks) = self.marks(table)? else { return Ok(self.untraced()) };
         let Some(entity) = entity(&marks.pack, table) else { return Ok(self.untraced()) };
-        let held = self.own | &self.rights.on_table("silver", table);
+        let privileges = self.privileges | &self.rights.on_table("silver", table);
         let pii =
-            (!held.contains(&Privilege::Unmask)).then(|| format!("PII in silver.{table}.{column}"));
+            (!privileges.contains(&Privilege::Unmask)).then(|| format!("PII in silver.{table}.{column}"));
         let Some(field) = entity.fields().iter().find(|field| field.name == column) else {
             // The origin of a copy whose column was dropped.
             let source = Path::parse(column).ok();
@@ -301,7 +301,7 @@ impl<'a> Masks<'a> {
             return Ok(pii.filter(|_| path.is_some_and(|path| marks.reads_pii(entity, path))));
         };
         let mut is_pii =
-            entity.fields().iter().any(|own| own.pii && own.name == field.display_name());
+            entity.fields().iter().any(|defined| defined.pii && defined.name == field.display_name());
         for mask in marks.stored.iter().filter(|mask| marks.is_on(mask, field.display_name())) {
             if mask.is_raw && !self.rights.reads_raw() {
                 return Ok(self.raw());
@@ -324,7 +324,7 @@ impl<'a> Masks<'a> {
                 let Some(last) = lookup.and_then(|lookup| lookup.steps.last()) else {
                     return Ok(self.untraced());
                 };
-                if !held.contains(&Privilege::BypassRls)
+                if !privileges.contains(&Privilege::BypassRls)
                     && self.rights.policies("silver", &last.table).is_some()
                 {
                     return Ok(Some(format!("row policies of silver.{}", last.table)));

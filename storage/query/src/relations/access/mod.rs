@@ -98,12 +98,12 @@ impl Rights {
         if name.contains("__dbt_") {
             return Privileges::new();
         }
-        let mut held = self.on(&Securable::Table(schema.to_owned(), name.to_owned()));
+        let mut privileges = self.on(&Securable::Table(schema.to_owned(), name.to_owned()));
         // `TOTALS` becomes a limit on `SELECT`, unless that was granted too.
-        if held.contains(&Privilege::Totals) && !held.insert(Privilege::Select) {
-            held.remove(&Privilege::Totals);
+        if privileges.contains(&Privilege::Totals) && !privileges.insert(Privilege::Select) {
+            privileges.remove(&Privilege::Totals);
         }
-        held
+        privileges
     }
 
     /// Returns whether the user has a privilege on any object.
@@ -137,21 +137,21 @@ impl Rights {
     }
 
     pub(crate) fn security(&self, schema: &str, name: &str) -> Option<&RowSecurity> {
-        self.rules.row_security.get(&format!("{schema}.{name}")).filter(|own| own.is_enabled)
+        self.rules.row_security.get(&format!("{schema}.{name}")).filter(|security| security.is_enabled)
     }
 
     /// Returns the policies that limit the user's rows of a table, or `None` if they read all.
     pub(crate) fn policies(&self, schema: &str, name: &str) -> Option<Vec<(String, RowPolicy)>> {
-        let mut own = Vec::from_iter(self.security(schema, name)?.policies.clone());
-        own.retain(|(_, policy)| !policy.to.is_disjoint(&self.grantees));
+        let mut policies = Vec::from_iter(self.security(schema, name)?.policies.clone());
+        policies.retain(|(_, policy)| !policy.to.is_disjoint(&self.grantees));
         let is_true = |policy: &RowPolicy| {
             policy.condition.eq_ignore_ascii_case("true")
                 && !matches!(policy.binding, Some(PolicyBinding::Failed(_)))
         };
-        let reads_all = own.iter().all(|(_, policy)| !policy.is_restrictive || is_true(policy))
-            && own.iter().any(|(_, policy)| !policy.is_restrictive && is_true(policy))
+        let reads_all = policies.iter().all(|(_, policy)| !policy.is_restrictive || is_true(policy))
+            && policies.iter().any(|(_, policy)| !policy.is_restrictive && is_true(policy))
             || self.on_table(schema, name).contains(&Privilege::BypassRls);
-        (!reads_all).then_some(own)
+        (!reads_all).then_some(policies)
     }
 }
 
@@ -215,14 +215,14 @@ impl Access {
 
     /// Enters a metric model. Its key stays readable within the model, because metrics count by it.
     pub(crate) fn enter_model(&mut self, model: &Model) -> Result<(), Error> {
-        let held = self.rights.as_ref().map(|own| own.on_table(METRICS, model.defined_name()));
+        let privileges = self.rights.as_ref().map(|rights| rights.on_table(METRICS, model.defined_name()));
         self.withheld.clear();
         if TableModelName::parse(&model.name).is_some() {
             return self.require(METRICS, &model.name);
         }
-        if held.is_some_and(|held| held.contains(&Privilege::Totals)) {
+        if privileges.is_some_and(|privileges| privileges.contains(&Privilege::Totals)) {
             self.withheld
-                .extend(model.key.iter().filter(|own| model.time.as_ref() != Some(*own)).cloned());
+                .extend(model.key.iter().filter(|column| model.time.as_ref() != Some(*column)).cloned());
         }
         self.enter(METRICS, model.defined_name())
     }
@@ -260,7 +260,7 @@ impl Scope {
     pub(crate) fn require_renamable(&self, (schema, name): (&str, &str)) -> Result<(), Error> {
         let rules = self.catalog.view().get::<TenantRules>(&self.tenant)?.unwrap_or_default();
         let table = format!("{schema}.{name}");
-        match rules.row_security.get(&table).is_some_and(|own| own.is_enabled) {
+        match rules.row_security.get(&table).is_some_and(|security| security.is_enabled) {
             true => Err(invalid(format!("{table} cannot be renamed while it has row security"))),
             false => Ok(()),
         }
@@ -269,7 +269,7 @@ impl Scope {
     /// Returns whether a grant covers a table or view.
     pub(crate) fn is_granted(&self, layer: Layer, name: &str) -> bool {
         self.access.rights.is_none()
-            || self.address(layer, name).and_then(|own| self.require_granted(&own)).is_ok()
+            || self.address(layer, name).and_then(|address| self.require_granted(&address)).is_ok()
     }
 
     /// Fails unless a grant covers a metric model.
@@ -298,12 +298,12 @@ impl Resources {
     }
 
     /// Returns a user's rights under the current rules.
-    pub(crate) fn renewed(&self, tenant: TenantId, own: Arc<Rights>) -> Result<Arc<Rights>, Error> {
+    pub(crate) fn renewed(&self, tenant: TenantId, rights: Arc<Rights>) -> Result<Arc<Rights>, Error> {
         let rules = self.access_rules(tenant)?;
-        let user = own.grantees.iter().find(|grantee| matches!(grantee, Grantee::User(_)));
-        Ok(match user.filter(|_| rules.revision > own.rules.revision) {
+        let user = rights.grantees.iter().find(|grantee| matches!(grantee, Grantee::User(_)));
+        Ok(match user.filter(|_| rules.revision > rights.rules.revision) {
             Some(user) => Arc::new(Rights::of(rules, user)),
-            None => own,
+            None => rights,
         })
     }
 

@@ -24,12 +24,12 @@ pub(crate) const WRITE_PRIVILEGES: [&str; 5] =
     ["INSERT", "UPDATE", "DELETE", "TRUNCATE", "REFERENCES"];
 
 /// Returns the privileges that a duty needs, apart from those that are held.
-pub(crate) fn lacking(held: &Privileges, duty: Privilege) -> Vec<Privilege> {
+pub(crate) fn lacking(granted: &Privileges, duty: Privilege) -> Vec<Privilege> {
     let mut needed = vec![Privilege::Select, duty];
     if duty != Privilege::Compare {
         needed.extend([Privilege::Unmask, Privilege::BypassRls]);
     }
-    needed.retain(|privilege| !held.contains(privilege));
+    needed.retain(|privilege| !granted.contains(privilege));
     needed
 }
 

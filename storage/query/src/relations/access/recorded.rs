@@ -32,7 +32,7 @@ impl Derivation {
         (self.is_incomplete || !other.is_incomplete)
             && other.tables.is_subset(&self.tables)
             && other.columns.iter().all(|(name, origins)| {
-                self.columns.get(name).is_some_and(|own| origins.is_subset(own))
+                self.columns.get(name).is_some_and(|recorded| origins.is_subset(recorded))
             })
     }
 
@@ -86,26 +86,26 @@ impl Scope {
     pub(crate) fn recorded(&self, build: &GoldBuild) -> Result<Option<Derivation>, Error> {
         let Some(lineage) = self.resources.lineage(build)? else { return Ok(None) };
         let Provenance { derivation, inputs, traces_tables, table, .. } = &lineage.provenance;
-        let Some(mut found) = derivation.clone() else { return Ok(None) };
+        let Some(mut completed) = derivation.clone() else { return Ok(None) };
         if !traces_tables {
-            self.assume_any_column(&mut found, table.as_ref())?;
+            self.assume_any_column(&mut completed, table.as_ref())?;
         }
-        for id in found.silver_tables() {
+        for id in completed.silver_tables() {
             let Some(table) = self.table_with_id(id)? else { continue };
-            let mut own = Vec::from_iter(inputs.iter().filter(|input| input.table == id).cloned());
-            if own.is_empty() {
-                own = found.inputs_in(&table, &self.schema_at(&table, build.snapshot)?)?;
+            let mut table_inputs = Vec::from_iter(inputs.iter().filter(|input| input.table == id).cloned());
+            if table_inputs.is_empty() {
+                table_inputs = completed.inputs_in(&table, &self.schema_at(&table, build.snapshot)?)?;
             }
             let schema = decode_schema(&table.name, &table.schema_ipc)?;
             let mut names = Vec::new();
-            for input in own {
+            for input in table_inputs {
                 let name = match schema.fields().iter().find(|f| id_of(f) == Some(input.id)) {
                     Some(field) => field.name().clone(),
                     None => self.dropped_origin(&input)?,
                 };
                 names.push(((Source::Silver(id), input.name), name));
             }
-            for origins in found.columns.values_mut() {
+            for origins in completed.columns.values_mut() {
                 let renamed = origins.iter().map(|origin| {
                     let new = names.iter().find(|(old, _)| old == origin);
                     (origin.0.clone(), new.map_or(&origin.1, |(_, name)| name).clone())
@@ -113,22 +113,22 @@ impl Scope {
                 *origins = renamed.collect();
             }
         }
-        Ok(Some(found))
+        Ok(Some(completed))
     }
 
-    /// Completes a derivation of the table `own` that names its SQL inputs, but not their columns.
-    fn assume_any_column(&self, found: &mut Derivation, own: Option<&String>) -> Result<(), Error> {
+    /// Completes a derivation of `table_key` that names its SQL inputs, but not their columns.
+    fn assume_any_column(&self, derivation: &mut Derivation, table_key: Option<&String>) -> Result<(), Error> {
         let views = self.saved_views()?;
         let any_column = |key: &str| (Source::Table(key.to_owned()), ANY_COLUMN.to_owned());
-        for source in &found.tables {
+        for source in &derivation.tables {
             match source {
-                Source::Other(Layer::Gold, key) if own != Some(key) => {
+                Source::Other(Layer::Gold, key) if table_key != Some(key) => {
                     if self.definition(Layer::Gold, key)?.is_some() {
                         continue;
                     }
                     // The release that made the copy did not record new names either.
                     let is_lost = !views.knows_key(key);
-                    for origins in found.columns.values_mut() {
+                    for origins in derivation.columns.values_mut() {
                         origins.insert(any_column(key));
                         origins.extend(is_lost.then(|| any_column(ANY_TABLE)));
                     }
@@ -136,10 +136,10 @@ impl Scope {
                 Source::Silver(id) => {
                     let table = self.table_with_id(*id)?;
                     let seeded = table.and_then(|table| views.key_of_seed(&table.name));
-                    let Some(key) = seeded.filter(|key| own.is_none_or(|own| own != key)) else {
+                    let Some(key) = seeded.filter(|key| table_key.is_none_or(|table_key| table_key != key)) else {
                         continue;
                     };
-                    for origins in found.columns.values_mut() {
+                    for origins in derivation.columns.values_mut() {
                         if origins.iter().any(|(from, _)| from == source) {
                             origins.insert(any_column(key));
                         }
@@ -177,29 +177,29 @@ impl Scope {
         &self,
         provenance: &mut Provenance,
         key: &str,
-        mut found: Derivation,
+        mut derivation: Derivation,
     ) -> Result<(), Error> {
         let scope = self;
-        found.remove_untraced(key);
+        derivation.remove_untraced(key);
         provenance.traces_tables = true;
-        for id in found.silver_tables() {
+        for id in derivation.silver_tables() {
             let Some(table) = scope.table_with_id(id)? else { continue };
             let pack = scope.marking_pack(&table.name)?;
             let entity = pack.as_ref().and_then(|pack| entity(pack, &table.name));
-            for input in found.inputs_in(&table, &table.schema_ipc)? {
+            for input in derivation.inputs_in(&table, &table.schema_ipc)? {
                 let field =
-                    entity.and_then(|own| own.fields().iter().find(|f| f.name == input.name));
+                    entity.and_then(|entity| entity.fields().iter().find(|f| f.name == input.name));
                 let path = field.filter(|field| !field.payload).and_then(marks::source_path);
                 provenance.inputs.push(InputColumn { path: path.map(Path::to_string), ..input });
             }
         }
         // Materialized views have the previous rows until their next refresh.
         if let Some(previous) = scope.newest_build(key)?
-            && scope.recorded(&previous)?.is_some_and(|earlier| found.covers(&earlier))
+            && scope.recorded(&previous)?.is_some_and(|earlier| derivation.covers(&earlier))
         {
             provenance.covers_since = Some(scope.covered_since(&previous)?);
         }
-        provenance.derivation = Some(found);
+        provenance.derivation = Some(derivation);
         Ok(())
     }
 
@@ -210,14 +210,14 @@ impl Scope {
         column: &str,
     ) -> Result<Vec<String>, Error> {
         let views = self.saved_views()?;
-        let own = format!("silver.{}", table.name);
+        let qualified_name = format!("silver.{}", table.name);
         let mut names = self
             .stored_rules()?
-            .policies_where(|of, names| of == own && names.own.columns.contains_key(column));
+            .policies_where(|of, names| of == qualified_name && names.own.columns.contains_key(column));
         for (key, view) in views.tables() {
             let Some(build) = self.newest_build(key)? else { continue };
             if build.inputs.iter().any(|input| input.table == table.id)
-                || self.recorded(&build)?.is_some_and(|found| found.reads(table.id, column))
+                || self.recorded(&build)?.is_some_and(|derivation| derivation.reads(table.id, column))
             {
                 let (schema, name) = view.address(key);
                 names.push(format!("table {schema}.{name}"));

@@ -18,10 +18,10 @@ use crate::relations::views::{Heading, SavedRelation, Views};
 pub(crate) struct TableMasks<'a>(BTreeMap<String, Vec<&'a ColumnName>>);
 
 impl<'a> TableMasks<'a> {
-    /// `own` are the user's privileges on the relation that is read.
-    pub(crate) fn new(rights: &'a Rights, own: &Privileges) -> Self {
+    /// `privileges` are those of the user on the relation that is read.
+    pub(crate) fn new(rights: &'a Rights, privileges: &Privileges) -> Self {
         let mut all = BTreeMap::<_, Vec<_>>::new();
-        for mask in rights.rules.table_masks.iter().filter(|_| !own.contains(&Privilege::Unmask)) {
+        for mask in rights.rules.table_masks.iter().filter(|_| !privileges.contains(&Privilege::Unmask)) {
             // The mask of a dropped Silver table covers nothing until a table takes its name.
             if mask.schema != "silver"
                 && !rights.on_table(&mask.schema, &mask.table).contains(&Privilege::Unmask)
@@ -83,7 +83,7 @@ impl Views {
     pub(crate) fn has_column(&self, name: &ColumnName) -> bool {
         let view = self.all.get(&key(Some(&name.schema), &name.table));
         view.is_some_and(|view| {
-            view.stores_rows() && view.columns.iter().any(|(own, _)| *own == name.column)
+            view.stores_rows() && view.columns.iter().any(|(column, _)| *column == name.column)
         })
     }
 }
@@ -107,8 +107,8 @@ impl Scope {
                 Some(view.former_names(&mask.column))
             });
             let needed: BTreeSet<_> = needed.flatten().collect();
-            for own in former.difference(&needed).filter(|own| !views.has_column(own)) {
-                rules.table_masks.remove(own);
+            for column in former.difference(&needed).filter(|column| !views.has_column(column)) {
+                rules.table_masks.remove(column);
             }
             return Ok(());
         }
@@ -137,13 +137,13 @@ impl Scope {
             return Ok(Vec::new());
         };
         let build = last_build(&self.catalog.view(), stored.id)?;
-        let found = build.map(|build| self.recorded(&build)).transpose()?.flatten();
+        let derivation = build.map(|build| self.recorded(&build)).transpose()?.flatten();
         let masks = self.stored_rules()?.masks;
         let is_masked = |(source, column): &(Source, String)| {
             *source == Source::Silver(seed.id)
                 && masks.iter().any(|mask| mask.is_on(seed.id, column, None))
         };
-        let mut columns = found.unwrap_or_default().columns;
+        let mut columns = derivation.unwrap_or_default().columns;
         columns.retain(|_, origins| origins.iter().any(is_masked));
         Ok(columns.keys().map(|column| ColumnName::new(table.address(key), column)).collect())
     }

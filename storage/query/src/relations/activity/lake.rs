@@ -205,9 +205,9 @@ async fn list_days(
     days: Range<i64>,
 ) -> Result<Vec<Path>> {
     let root = Path::from(access_log_root(tenant));
-    let mut found = store.list_with_delimiter(Some(&root)).await?.common_prefixes;
-    found.retain(|path| day_of(path).is_some_and(|day| days.contains(&day)));
-    Ok(found)
+    let mut directories = store.list_with_delimiter(Some(&root)).await?.common_prefixes;
+    directories.retain(|path| day_of(path).is_some_and(|day| days.contains(&day)));
+    Ok(directories)
 }
 
 async fn is_missing(store: &dyn ObjectStore, path: &Path) -> Result<bool> {
@@ -221,7 +221,7 @@ async fn is_missing(store: &dyn ObjectStore, path: &Path) -> Result<bool> {
 /// Fetches a file in one request, because it can be replaced at any time.
 async fn open(store: &dyn ObjectStore, path: &Path) -> Result<Option<Reader<Bytes>>> {
     match store.get(path).await {
-        Ok(found) => Ok(Some(Reader::try_new(found.bytes().await?)?)),
+        Ok(object) => Ok(Some(Reader::try_new(object.bytes().await?)?)),
         Err(object_store::Error::NotFound { .. }) => Ok(None),
         Err(e) => Err(e.into()),
     }

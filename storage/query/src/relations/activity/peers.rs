@@ -103,11 +103,11 @@ impl Activity {
                 .await
                 .and_then(|bytes| serde_json::from_slice::<Response>(&bytes).map_err(internal))
             {
-                Ok(one) => {
-                    all.queries.extend(one.queries);
-                    all.connections.extend(one.connections);
-                    all.uncounted.extend(one.uncounted);
-                    all.is_cancelled |= one.is_cancelled;
+                Ok(response) => {
+                    all.queries.extend(response.queries);
+                    all.connections.extend(response.connections);
+                    all.uncounted.extend(response.uncounted);
+                    all.is_cancelled |= response.is_cancelled;
                 }
                 Err(error) => {
                     tracing::warn!(target: log::ACTIVITY_PEERS, %node, %error, "a node did not report its activity");

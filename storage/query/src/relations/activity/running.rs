@@ -283,39 +283,39 @@ impl Activity {
             }
         };
         let queries = self.statements(tenant, user).into_iter().map(describe).collect();
-        let mut found = Response { queries, ..Response::default() };
+        let mut response = Response { queries, ..Response::default() };
         for ((of, _), Backend { info, .. }) in &self.running.lock().connections {
             if *of == tenant && user.is_none_or(|user| user == info.user) {
-                found.connections.push(info.clone());
+                response.connections.push(info.clone());
             }
         }
-        found
+        response
     }
 
     /// Returns whether the PostgreSQL connection with this key is on this node and was signalled.
     pub fn cancel_by_key(&self, pid: i32, secret: i32) -> bool {
         let running = self.running.lock();
         let mut all = running.connections.values();
-        let found = all.find(|own| (own.info.pid, own.secret) == (pid, secret));
-        found.inspect(|own| own.cancel.send_replace(())).is_some()
+        let connection = all.find(|connection| (connection.info.pid, connection.secret) == (pid, secret));
+        connection.inspect(|connection| connection.cancel.send_replace(())).is_some()
     }
 
     /// Returns whether the target is on this node and was signalled.
     pub(crate) fn cancel(&self, tenant: TenantId, user: Option<&str>, target: Target) -> bool {
         let signal_connection = |pid: i32| {
             let running = self.running.lock();
-            let found = running.connections.get(&(tenant, pid));
-            let own = found.filter(|own| user.is_none_or(|user| user == own.info.user));
-            own.inspect(|own| own.cancel.send_replace(())).is_some()
+            let connection = running.connections.get(&(tenant, pid));
+            let permitted = connection.filter(|connection| user.is_none_or(|user| user == connection.info.user));
+            permitted.inspect(|connection| connection.cancel.send_replace(())).is_some()
         };
         let all = self.statements(tenant, user);
         let newest = |pid: i32| all.iter().rfind(|state| state.pid == pid);
-        let found = match target {
+        let query_state = match target {
             Target::Backend(pid) if signal_connection(pid) => return true,
             Target::Backend(pid) => newest(pid),
             Target::Query(id) => all.iter().find(|state| state.id == id),
         };
-        let Some(state) = found else { return false };
+        let Some(state) = query_state else { return false };
         // An older statement of a connection is an open cursor, which must not end the current one.
         let is_current = newest(state.pid).is_some_and(|newest| newest.id == state.id);
         let is_signalled = is_current && signal_connection(state.pid);

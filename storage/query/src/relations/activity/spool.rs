@@ -98,15 +98,15 @@ impl Spool {
         let period = &mut periods[at];
         let number = period.current.unwrap_or_default();
         let path = period.file(number);
-        let mut held = self.file.lock();
-        let file = match held.take() {
+        let mut open_file = self.file.lock();
+        let file = match open_file.take() {
             Some((last, file)) if last == path => file,
             _ => fs::File::options().write(true).create(true).truncate(false).open(&path)?,
         };
         let part = period.parts.entry(number).or_default();
         // This overwrites what a failed write has left.
         file.write_all_at(&line, part.bytes)?;
-        *held = Some((path, file));
+        *open_file = Some((path, file));
         part.bytes += line.len() as u64;
         period.current = Some(number + u32::from(part.bytes >= PART_BYTES));
         entry.count(&mut period.counts);

@@ -54,14 +54,14 @@ fn a_restart_counts_each_entry_once() {
     let entry = Entry::new(NodeId(1), &actor, "query", "x".repeat(PART_BYTES as usize));
     (0..3).for_each(|_| spool.append(dir.path(), tenant, &entry).unwrap());
     let period = spool.periods.lock()[0].clone();
-    let mut one = Default::default();
-    entry.count(&mut one);
-    retire(&period.file(0), &one).unwrap();
+    let mut counts = Default::default();
+    entry.count(&mut counts);
+    retire(&period.file(0), &counts).unwrap();
     // The process ended while it retired one part and appended to another.
     std::fs::write(period.file(1).with_extension("counts"), "{").unwrap();
     std::fs::write(period.file(3), "{\"at\":").unwrap();
-    let found = recover(dir.path()).unwrap()[&tenant].periods.lock()[0].clone();
-    assert_eq!((found.id, found.counts["query"].accesses, found.current), (period.id, 3, None));
+    let recovered = recover(dir.path()).unwrap()[&tenant].periods.lock()[0].clone();
+    assert_eq!((recovered.id, recovered.counts["query"].accesses, recovered.current), (period.id, 3, None));
 }
 
 #[test]

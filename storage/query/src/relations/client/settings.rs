@@ -209,9 +209,9 @@ pub(crate) static SETTINGS: LazyLock<BTreeMap<&'static str, Setting>> = LazyLock
         let name = standard.name.as_str();
         let accepts = if standard.context == "user" { Typed } else { Nothing };
         let inert = one(name, standard.default, accepts, "Has no effect.");
-        let known = all.entry(name).or_insert(inert);
-        known.shown = standard.shown;
-        known.standard = Some(standard);
+        let setting = all.entry(name).or_insert(inert);
+        setting.shown = standard.shown;
+        setting.standard = Some(standard);
     }
     all
 });

@@ -22,8 +22,8 @@ impl Scope {
         name: &str,
     ) -> StorageResult<Option<(Definition, bool)>> {
         // A new built-in mart must not hide a table that a tenant's own pack reads.
-        let borrows = |own: &Arc<LoadedPack>| {
-            own.has_builtin_name(self.options.builtin) && own.mart(layer, name).is_none()
+        let borrows = |loaded: &Arc<LoadedPack>| {
+            loaded.has_builtin_name(self.options.builtin) && loaded.mart(layer, name).is_none()
         };
         if layer != Layer::Gold || !self.overlay.pack.as_ref().is_some_and(borrows) {
             return Ok(None);

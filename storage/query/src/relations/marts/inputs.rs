@@ -63,7 +63,7 @@ impl Input {
         index: &SearchIndex,
     ) -> Result<Option<Self>, Error> {
         let input = Self::of(view, tenant, index.layer, &index.table)?;
-        Ok(input.map(|own| Self { state: recorded_by_index(own.layer, own.state), ..own }))
+        Ok(input.map(|input| Self { state: recorded_by_index(input.layer, input.state), ..input }))
     }
 }
 
@@ -102,7 +102,7 @@ impl MartShape {
         for (layer, name) in self.reads.iter().filter(is_table) {
             let input =
                 Input::of(view, tenant, *layer, name)?.filter(|_| !self.lent.contains(name));
-            let input = input.filter(|new| inputs.iter().all(|known| known.state != new.state));
+            let input = input.filter(|new| inputs.iter().all(|listed| listed.state != new.state));
             inputs.extend(input);
         }
         if self.uses_definitions {

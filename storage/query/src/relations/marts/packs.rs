@@ -52,8 +52,8 @@ impl LoadedPack {
 
     /// Returns the value of type `T` for this version, computing it on first use.
     pub fn derived<T: Send + Sync + 'static>(&self, compute: impl FnOnce(&Self) -> T) -> Arc<T> {
-        let known = self.derived.lock().iter().find_map(|v| Arc::clone(v).downcast::<T>().ok());
-        known.unwrap_or_else(|| {
+        let cached = self.derived.lock().iter().find_map(|v| Arc::clone(v).downcast::<T>().ok());
+        cached.unwrap_or_else(|| {
             let value = Arc::new(compute(self));
             self.derived.lock().push(value.clone());
             value
@@ -73,20 +73,20 @@ impl LoadedPack {
     /// Returns whether the pack equals a built-in one, apart from the tenant's own files.
     pub fn is_builtin(&self, builtin: BuiltinPacks) -> bool {
         struct IsBuiltin(bool);
-        self.has_builtin_name(builtin) && self.derived(|own| IsBuiltin(own.equals_any(builtin))).0
+        self.has_builtin_name(builtin) && self.derived(|loaded| IsBuiltin(loaded.equals_any(builtin))).0
     }
 
     /// Returns the hash of the files, apart from the tenant's own.
     pub fn digest(&self) -> String {
         struct Digest(String);
-        let hash = |own: &Self| Digest(Pack::hash_of(&Vec::from_iter(own.definitions().cloned())));
+        let hash = |loaded: &Self| Digest(Pack::hash_of(&Vec::from_iter(loaded.definitions().cloned())));
         self.derived(hash).0.clone()
     }
 
     /// Returns the files, apart from the tenant's own.
     fn definitions(&self) -> impl Iterator<Item = &(String, Vec<u8>)> {
-        let own = [ADAPTATION, RATES, FOLLOWED_RATES, KEY_REPAIRS, SETTINGS];
-        self.files.iter().filter(move |(path, _)| !own.contains(&path.as_str()))
+        let tenant_files = [ADAPTATION, RATES, FOLLOWED_RATES, KEY_REPAIRS, SETTINGS];
+        self.files.iter().filter(move |(path, _)| !tenant_files.contains(&path.as_str()))
     }
 
     fn equals_any(&self, builtin: BuiltinPacks) -> bool {
@@ -147,8 +147,8 @@ pub(super) fn unstored(
 impl Scope {
     /// Returns the pinned packs, which do not change during a session.
     pub(crate) fn packs(&self) -> StorageResult<Arc<[Arc<LoadedPack>]>> {
-        if let Some(known) = self.overlay.packs.get() {
-            return Ok(Arc::clone(known));
+        if let Some(cached) = self.overlay.packs.get() {
+            return Ok(Arc::clone(cached));
         }
         let packs = self.resources.packs(self.tenant)?;
         Ok(Arc::clone(self.overlay.packs.get_or_init(|| packs)))
@@ -156,7 +156,7 @@ impl Scope {
 
     /// Returns whether a pack's marts cannot read views or SQL tables, even through other marts.
     pub(crate) fn ignores_views(&self, pack: &LoadedPack) -> StorageResult<bool> {
-        let is_plain = |own: &LoadedPack| own.pack.supplements().next().is_none();
+        let is_plain = |loaded: &LoadedPack| loaded.pack.supplements().next().is_none();
         Ok(pack.is_builtin(self.options.builtin)
             && is_plain(pack)
             && self.packs()?.iter().all(|pinned| is_plain(pinned)))
@@ -169,15 +169,15 @@ impl Scope {
             return Ok(None);
         }
         let packs = self.packs()?;
-        let found = packs.iter().filter_map(|pack| Some((pack, pack.mart(layer, name)?)));
+        let definitions = packs.iter().filter_map(|pack| Some((pack, pack.mart(layer, name)?)));
         let meaning = self.meaning_of(layer, name)?;
         let builtin = self.options.builtin;
-        let found = found
+        let definition = definitions
             .filter(|(pack, _)| meaning != Some(Meaning::View) || !pack.has_builtin_name(builtin))
             .min_by_key(|(pack, _)| {
                 (meaning.is_some() && pack.pack.name() == VIEWS, pack.has_builtin_name(builtin))
             });
-        Ok(found.map(|(pack, mart)| (Arc::clone(pack), mart.clone())))
+        Ok(definition.map(|(pack, mart)| (Arc::clone(pack), mart.clone())))
     }
 
     /// Returns whether an unqualified name means this mart only if no other table has the name.
@@ -196,18 +196,18 @@ impl Scope {
 
     /// Returns the schema in which the session's own pack defines or borrows a table.
     pub(crate) fn own_layer(&self, name: &str) -> StorageResult<Option<Layer>> {
-        let Some(own) = &self.overlay.pack else { return Ok(None) };
-        if own.entity(name).is_some() || self.lenders().any(|pack| pack.entity(name).is_some()) {
+        let Some(current_pack) = &self.overlay.pack else { return Ok(None) };
+        if current_pack.entity(name).is_some() || self.lenders().any(|pack| pack.entity(name).is_some()) {
             return Ok(Some(Layer::Silver));
         }
         let is_own =
-            own.mart(Layer::Gold, name).is_some() && !self.overlay.is_in(Layer::Gold, name);
+            current_pack.mart(Layer::Gold, name).is_some() && !self.overlay.is_in(Layer::Gold, name);
         Ok((is_own || self.borrowed(Layer::Gold, name)?.is_some()).then_some(Layer::Gold))
     }
 
     /// Returns the built-in packs that the session's own pack reads.
     pub(super) fn lenders(&self) -> impl Iterator<Item = Arc<LoadedPack>> + '_ {
-        self.overlay.pack.iter().flat_map(|own| own.pack.reads()).filter_map(|wanted| {
+        self.overlay.pack.iter().flat_map(|current_pack| current_pack.pack.reads()).filter_map(|wanted| {
             let (name, files) =
                 self.options.builtin.iter().find(|(name, _)| *name == wanted.as_str())?;
             self.keys.builtin(name, files)
@@ -217,8 +217,8 @@ impl Scope {
     /// Returns the empty Silver table that `reads:` lends, unless the tenant has the real one.
     pub(crate) fn lent(&self, name: &str) -> StorageResult<Option<Table>> {
         let base = name.strip_suffix("__changes").unwrap_or(name);
-        let Some(own) = &self.overlay.pack else { return Ok(None) };
-        if own.entity(base).is_some() && self.tenant != TEMPLATE_TENANT {
+        let Some(current_pack) = &self.overlay.pack else { return Ok(None) };
+        if current_pack.entity(base).is_some() && self.tenant != TEMPLATE_TENANT {
             return Ok(None);
         }
         let empty = |entity: &Entity| {
@@ -226,10 +226,10 @@ impl Scope {
                 if base == name { entity.silver_schema() } else { entity.changes_schema() };
             unstored(self.tenant, Layer::Silver, name, &schema).map(Some)
         };
-        if let Some(omitted) = own.pack.omitted().iter().find(|entity| entity.table() == base) {
+        if let Some(omitted) = current_pack.pack.omitted().iter().find(|entity| entity.table() == base) {
             return empty(omitted);
         }
-        for lender in std::iter::once(Arc::clone(own)).chain(self.lenders()) {
+        for lender in std::iter::once(Arc::clone(current_pack)).chain(self.lenders()) {
             let Some(entity) = lender.entity(base) else { continue };
             let stored = match self.overrides.get(base) {
                 Some(trial) => Some(trial.table.clone()),
@@ -265,14 +265,14 @@ impl Scope {
     ) -> StorageResult<Option<Vec<String>>> {
         let base = days::base(layer, name);
         let borrowed = self.borrowed(layer, base)?.map(|(definition, _)| definition);
-        let own = self.overlay.pack.as_ref();
-        let own = own.and_then(|pack| Some((Arc::clone(pack), pack.mart(layer, base)?.clone())));
-        let Some((pack, mart)) = own.or(borrowed).or(self.definition(layer, base)?) else {
+        let current_pack = self.overlay.pack.as_ref();
+        let local = current_pack.and_then(|pack| Some((Arc::clone(pack), pack.mart(layer, base)?.clone())));
+        let Some((pack, mart)) = local.or(borrowed).or(self.definition(layer, base)?) else {
             return Ok(None);
         };
         let mut hidden: Vec<String> = gold_columns().iter().map(|f| f.name().clone()).collect();
         // A mart cannot return the column, and a materialized view has only those of its query.
-        let in_view = self.overlay.pack.as_ref().is_some_and(|own| own.pack.name() == VIEWS);
+        let in_view = self.overlay.pack.as_ref().is_some_and(|current_pack| current_pack.pack.name() == VIEWS);
         let omits_date = self.overlay.is_in_mart() && !in_view || pack.pack.name() == VIEWS;
         if omits_date
             && layer == Layer::Gold

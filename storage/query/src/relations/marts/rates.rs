@@ -29,8 +29,8 @@ pub(crate) fn record(tenant: TenantId) -> Result<Table> {
 /// Returns the rates of the session's own pack, or those of all packs for a query or a view.
 pub(crate) fn table(scope: &Scope) -> Result<Relation> {
     let at = scope.overlay.rates_at.or(scope.overlay.known_at);
-    let rates = match scope.overlay.pack.as_ref().filter(|own| own.pack.name() != VIEWS) {
-        Some(own) => known(scope, &[supplier(scope, own)?], at)?,
+    let rates = match scope.overlay.pack.as_ref().filter(|current_pack| current_pack.pack.name() != VIEWS) {
+        Some(current_pack) => known(scope, &[supplier(scope, current_pack)?], at)?,
         None => {
             scope.note_definitions();
             known(scope, &scope.packs()?, at)?
@@ -41,17 +41,17 @@ pub(crate) fn table(scope: &Scope) -> Result<Relation> {
 }
 
 /// A built-in pack without rates uses those of the first pinned pack that it reads.
-fn supplier(scope: &Scope, own: &Arc<LoadedPack>) -> Result<Arc<LoadedPack>> {
-    if !own.pack.rates().is_empty()
-        || own.pack.reads().is_empty()
-        || !own.has_builtin_name(scope.options.builtin)
+fn supplier(scope: &Scope, current_pack: &Arc<LoadedPack>) -> Result<Arc<LoadedPack>> {
+    if !current_pack.pack.rates().is_empty()
+        || current_pack.pack.reads().is_empty()
+        || !current_pack.has_builtin_name(scope.options.builtin)
     {
-        return Ok(Arc::clone(own));
+        return Ok(Arc::clone(current_pack));
     }
     scope.note_definitions();
     let packs = scope.packs()?;
     let pinned = |name: &String| packs.iter().find(|loaded| loaded.pack.name() == name.as_str());
-    Ok(Arc::clone(own.pack.reads().iter().find_map(pinned).unwrap_or(own)))
+    Ok(Arc::clone(current_pack.pack.reads().iter().find_map(pinned).unwrap_or(current_pack)))
 }
 
 impl Scope {

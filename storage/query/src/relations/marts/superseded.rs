@@ -78,9 +78,9 @@ impl Scope {
 
     /// Returns whether `gold.NAME` is a built-in mart in the SQL of the session's pack.
     pub(crate) fn means_builtin_mart(&self, name: &str) -> Result<bool, Error> {
-        let found = self.definition(Layer::Gold, name)?;
+        let definition = self.definition(Layer::Gold, name)?;
         let builtin = self.options.builtin;
-        Ok(found.is_some_and(|(pack, _)| pack.has_builtin_name(builtin))
+        Ok(definition.is_some_and(|(pack, _)| pack.has_builtin_name(builtin))
             || self.borrowed(Layer::Gold, name)?.is_some())
     }
 

@@ -150,9 +150,9 @@ impl Marts<'_> {
     ) -> Result<bool, Error> {
         let Some(&(layer, name)) = marts.last() else { return Ok(true) };
         let Some(build) = self.newest_build(layer, name)? else { return Ok(true) };
-        let Some(own) = self.all().find(|mart| mart.is(layer, name)) else { return Ok(true) };
+        let Some(subject) = self.all().find(|mart| mart.is(layer, name)) else { return Ok(true) };
         let chain = self.all().filter(|mart| marts.iter().any(|(l, n)| mart.is(*l, n)));
-        let target = own.freshness.or(chain.map(Mart::freshness_target).min()).unwrap_or_default();
+        let target = subject.freshness.or(chain.map(Mart::freshness_target).min()).unwrap_or_default();
         let now = cluster_us();
         // A lost archive of commits must not fail the query.
         let behind = now - self.behind_since(layer, &build, made_of, now).unwrap_or(build.built_at);
@@ -233,8 +233,8 @@ impl Marts<'_> {
         let mut alerts = Vec::new();
         let mut to = u64::MAX;
         while alerts.len() < SEARCHED_ALERTS {
-            let found = self.catalog.view().previous::<Alerts>(&self.tenant, &(self.tenant, to))?;
-            let Some(((_, key), alert)) = found.filter(|(_, alert)| alert.at > since) else {
+            let previous = self.catalog.view().previous::<Alerts>(&self.tenant, &(self.tenant, to))?;
+            let Some(((_, key), alert)) = previous.filter(|(_, alert)| alert.at > since) else {
                 break;
             };
             alerts.push(alert);

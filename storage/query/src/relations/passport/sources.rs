@@ -20,11 +20,11 @@ pub(crate) fn add(view: &View<'_>, tenant: TenantId, passport: &mut Passport) ->
         return Ok(());
     }
     let mut sources =
-        Sources { view, tenant, connectors, now: passport.at, found: BTreeMap::new() };
+        Sources { view, tenant, connectors, now: passport.at, passports: BTreeMap::new() };
     for table in &mut passport.tables {
         sources.visit(table)?;
     }
-    passport.sources = sources.found.into_values().collect();
+    passport.sources = sources.passports.into_values().collect();
     passport.notices.extend(passport.sources.iter().filter(|source| source.is_failing).map(notice));
     Ok(())
 }
@@ -53,7 +53,7 @@ struct Sources<'a, 'v> {
     tenant: TenantId,
     connectors: Vec<Connector>,
     now: i64,
-    found: BTreeMap<String, SourcePassport>,
+    passports: BTreeMap<String, SourcePassport>,
 }
 
 impl Sources<'_, '_> {
@@ -81,7 +81,7 @@ impl Sources<'_, '_> {
             // A table can accept several names for one stream, of which the source uses the latest.
             let last_read_at = streams.iter().filter_map(|stream| stream.last_read_at).max();
             let source = self
-                .found
+                .passports
                 .entry(first.name.clone())
                 .or_insert_with(|| SourcePassport { last_read_at, ..first.clone() });
             source.is_failing |= streams.iter().any(|stream| stream.is_failing);

@@ -91,7 +91,7 @@ fn of_mart(view: &View<'_>, tenant: TenantId, table: &Table, at: i64) -> Result<
         snapshot: build.snapshot,
         pins: view.scan::<PackPins>(&tenant)?.into_iter().map(|(_, hash)| hash).collect(),
         seen: HashSet::from([table.id]),
-        found: BuildPassport {
+        passport: BuildPassport {
             built_at: build.built_at,
             stale: false,
             made_of: Vec::new(),
@@ -99,10 +99,10 @@ fn of_mart(view: &View<'_>, tenant: TenantId, table: &Table, at: i64) -> Result<
         },
     };
     inputs.add(view, table.layer, &build)?;
-    let made_of = &inputs.found.made_of;
+    let made_of = &inputs.passport.made_of;
     out.fresh_as_of = match made_of.iter().map(|i| i.fresh_as_of).min() {
         Some(oldest) => oldest,
-        None => inputs.found.through.first().map(|_| build.built_at),
+        None => inputs.passport.through.first().map(|_| build.built_at),
     };
     let worst = made_of.iter().filter(|i| i.quality_score().is_some());
     if let Some(worst) = worst.min_by(|a, b| {
@@ -112,7 +112,7 @@ fn of_mart(view: &View<'_>, tenant: TenantId, table: &Table, at: i64) -> Result<
         out.quality_run.clone_from(&worst.quality_run);
     }
     out.open_dead_letters = made_of.iter().filter_map(|i| i.open_dead_letters).reduce(|a, b| a + b);
-    out.build = Some(inputs.found);
+    out.build = Some(inputs.passport);
     Ok(out)
 }
 
@@ -124,7 +124,7 @@ struct Inputs {
     snapshot: u64,
     pins: Vec<String>,
     seen: HashSet<TableId>,
-    found: BuildPassport,
+    passport: BuildPassport,
 }
 
 impl Inputs {
@@ -132,29 +132,29 @@ impl Inputs {
         let is_of_today =
             layer == Layer::Platinum || i64::from(build.date) >= self.at.div_euclid(DAY_US);
         let is_pinned = self.pins.contains(&build.pack);
-        self.found.stale |= !(build.is_frozen() || is_of_today && is_pinned);
+        self.passport.stale |= !(build.is_frozen() || is_of_today && is_pinned);
         for input in &build.inputs {
             let is_new = self.seen.insert(input.table);
             if !input.is_table() {
-                self.found.stale |= pseudo_input(view, self.tenant, input.table)? != *input;
-                self.found.through.extend(input.counts_name().filter(|_| is_new));
+                self.passport.stale |= pseudo_input(view, self.tenant, input.table)? != *input;
+                self.passport.through.extend(input.counts_name().filter(|_| is_new));
                 continue;
             }
             if view.get::<TableIds>(&input.table)?.is_none() {
-                self.found.stale = true;
+                self.passport.stale = true;
                 continue;
             }
             let table = view.table(input.table)?;
-            self.found.stale |= input_of(view, &table)? != *input || view.awaits_rebuild(&table)?;
+            self.passport.stale |= input_of(view, &table)? != *input || view.awaits_rebuild(&table)?;
             if is_new && table.layer == Layer::Silver {
                 // An upstream mart may have been rebuilt from newer rows since it was read.
                 let watermark = match build.snapshot > self.snapshot {
                     true => view.merged_at_version(&table, self.snapshot)?,
                     false => input.watermark,
                 };
-                self.found.made_of.push(up_to(view, &table, watermark)?);
+                self.passport.made_of.push(up_to(view, &table, watermark)?);
             } else if is_new {
-                self.found.through.push(format!("{}.{}", table.layer, table.name));
+                self.passport.through.push(format!("{}.{}", table.layer, table.name));
                 if let Some(upstream) = traced_build(view, &table)? {
                     self.add(view, table.layer, &upstream)?;
                 }

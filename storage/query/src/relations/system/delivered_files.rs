@@ -33,7 +33,7 @@ pub(super) fn rows(scope: &Scope) -> Result<Vec<Vec<Cell>>> {
             let is_tag = |tag: &str| tag.len() >= 8 && tag.bytes().all(|b| b.is_ascii_hexdigit());
             let tagged = name.split_once('-').filter(|(tag, _)| shard.is_loaded && is_tag(tag));
             // The store has percent-encoded that name.
-            let decoded = tagged.and_then(|(_, own)| Path::from_url_path(own).ok());
+            let decoded = tagged.and_then(|(_, encoded)| Path::from_url_path(encoded).ok());
             let name = decoded.as_ref().map_or(name, Path::as_ref);
             let status = match delivery.offsets.without(&withdrawn).is_empty() {
                 _ if delivery.question.is_some() => "held",

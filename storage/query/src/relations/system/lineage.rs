@@ -261,8 +261,8 @@ fn named(n: &LineageNode) -> (&'static str, String) {
 /// Returns the shard's last ingestion commit before `offset`.
 fn read_before(view: &View<'_>, shard: ShardId, offset: u64) -> Result<Option<Head>> {
     let Some(before) = offset.checked_sub(1) else { return Ok(None) };
-    let found = view.previous::<Offsets>(&shard, &(shard, before))?;
-    Ok(found.map(|((_, first), seq)| Head { seq, shard, offset: Some(first) }))
+    let previous = view.previous::<Offsets>(&shard, &(shard, before))?;
+    Ok(previous.map(|((_, first), seq)| Head { seq, shard, offset: Some(first) }))
 }
 
 /// Returns the shard's latest ingestion commit at or before `upto`. Uses binary search, because
@@ -287,6 +287,6 @@ fn newest_read(view: &View<'_>, shard: &Shard, upto: CommitSeq) -> Result<Option
 
 /// Returns the shard's latest replay at or before `upto`.
 fn replay_before(view: &View<'_>, shard: ShardId, upto: CommitSeq) -> Result<Option<Head>> {
-    let found = view.previous::<Replays>(&shard, &(shard, upto))?;
-    Ok(found.map(|((_, seq), ())| Head { seq, shard, offset: None }))
+    let previous = view.previous::<Replays>(&shard, &(shard, upto))?;
+    Ok(previous.map(|((_, seq), ())| Head { seq, shard, offset: None }))
 }

@@ -99,10 +99,10 @@ impl RunReader {
         let tenant = self.scope.tenant;
         let mut rows = Vec::new();
         while let (true, Some((lowest, highest))) = (rows.len() < ROWS, self.range) {
-            let found = view
+            let previous = view
                 .previous::<Runs>(&tenant, &(tenant, highest))?
                 .filter(|((_, id), _)| *id >= lowest);
-            let Some(((_, id), run)) = found else {
+            let Some(((_, id), run)) = previous else {
                 self.range = None;
                 break;
             };

@@ -15,7 +15,7 @@ use lakewright_catalog::records::*;
 type Rows = Result<Vec<Vec<Cell>>>;
 
 pub(crate) fn tenants(s: &Scope) -> Rows {
-    let found = s.catalog.view().get::<Tenants>(&s.tenant)?;
+    let record = s.catalog.view().get::<Tenants>(&s.tenant)?;
     let row = |t: Tenant| {
         vec![
             text(t.id),
@@ -26,7 +26,7 @@ pub(crate) fn tenants(s: &Scope) -> Rows {
             number(t.created_at),
         ]
     };
-    Ok(found.into_iter().map(row).collect())
+    Ok(record.into_iter().map(row).collect())
 }
 
 pub(crate) fn users(s: &Scope) -> Rows {

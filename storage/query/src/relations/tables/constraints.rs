@@ -15,7 +15,7 @@ use crate::relations::views::tokens::{is_keyword, name_of, offset, tokenize};
 
 /// Returns an expression's tokens, regardless of how its names are quoted.
 pub(crate) fn canonical(sql: &str) -> Vec<String> {
-    let text = |own: TokenWithSpan| name_of(&own.token).unwrap_or_else(|| own.token.to_string());
+    let text = |spanned: TokenWithSpan| name_of(&spanned.token).unwrap_or_else(|| spanned.token.to_string());
     tokenize(sql).unwrap_or_default().into_iter().map(text).collect()
 }
 
@@ -30,8 +30,8 @@ pub(crate) fn column_named(sql: &str) -> Option<String> {
 /// Returns the names in an expression that can be columns, with their positions.
 pub(crate) fn column_uses(sql: &str) -> Vec<(String, Range<usize>)> {
     let tokens = tokenize(sql).unwrap_or_default();
-    let token = |at: Option<usize>| at.and_then(|at| tokens.get(at)).map(|own| &own.token);
-    let column = |(at, own): (usize, &TokenWithSpan)| {
+    let token = |at: Option<usize>| at.and_then(|at| tokens.get(at)).map(|spanned| &spanned.token);
+    let column = |(at, spanned): (usize, &TokenWithSpan)| {
         // Functions and types can have the same name.
         let is_other = matches!(
             token(Some(at + 1)),
@@ -43,8 +43,8 @@ pub(crate) fn column_uses(sql: &str) -> Vec<(String, Range<usize>)> {
             )
         ) || token(at.checked_sub(1))
             .is_some_and(|before| *before == Token::DoubleColon || is_keyword(before, "as"));
-        let name = name_of(&own.token).filter(|_| !is_other)?;
-        Some((name, offset(sql, own.span.start)..offset(sql, own.span.end)))
+        let name = name_of(&spanned.token).filter(|_| !is_other)?;
+        Some((name, offset(sql, spanned.span.start)..offset(sql, spanned.span.end)))
     };
     tokens.iter().enumerate().filter_map(column).collect()
 }
@@ -115,9 +115,9 @@ impl TableDefinition {
 
     /// Returns whether `DROP INDEX` applies to a name.
     pub(crate) fn has_index(&self, name: &str) -> bool {
-        let is_unique = |own: &NamedConstraint| matches!(own.constraint, Constraint::Unique(_));
+        let is_unique = |named: &NamedConstraint| matches!(named.constraint, Constraint::Unique(_));
         self.indexes.contains_key(name)
-            || self.named.get(name).is_some_and(|own| !own.is_primary && is_unique(own))
+            || self.named.get(name).is_some_and(|named| !named.is_primary && is_unique(named))
     }
 
     /// Removes a constraint or an index, and returns whether it existed.
@@ -125,7 +125,7 @@ impl TableDefinition {
         self.remarks.remove(name);
         let was_index = self.indexes.remove(name).is_some();
         let Some(dropped) = self.named.remove(name) else { return was_index };
-        if let Some(at) = self.constraints.iter().position(|own| *own == dropped.constraint) {
+        if let Some(at) = self.constraints.iter().position(|constraint| *constraint == dropped.constraint) {
             self.constraints.remove(at);
         }
         true
@@ -156,8 +156,8 @@ impl TableDefinition {
         for key in ended {
             self.drop_constraint(&key);
         }
-        self.constraints.retain_mut(|own| !own.rename(old, name) || new.is_some());
-        self.named.retain(|_, own| !own.constraint.rename(old, name) || new.is_some());
+        self.constraints.retain_mut(|constraint| !constraint.rename(old, name) || new.is_some());
+        self.named.retain(|_, named| !named.constraint.rename(old, name) || new.is_some());
         self.remarks
             .retain(|key, _| self.named.contains_key(key) || self.indexes.contains_key(key));
     }
@@ -166,7 +166,7 @@ impl TableDefinition {
     pub(crate) fn unnamed(&self) -> Vec<&Constraint> {
         let mut all: Vec<_> = self.constraints.iter().collect();
         for named in self.named.values() {
-            if let Some(at) = all.iter().position(|own| **own == named.constraint) {
+            if let Some(at) = all.iter().position(|constraint| **constraint == named.constraint) {
                 all.remove(at);
             }
         }
@@ -175,9 +175,9 @@ impl TableDefinition {
 
     /// Removes the constraints without a name that match.
     pub(crate) fn drop_unnamed(&mut self, matches: impl Fn(&Constraint) -> bool) {
-        self.constraints.retain(|own| !matches(own));
-        let named = self.named.values().map(|own| &own.constraint);
-        self.constraints.extend(named.filter(|own| matches(own)).cloned());
+        self.constraints.retain(|constraint| !matches(constraint));
+        let named = self.named.values().map(|named| &named.constraint);
+        self.constraints.extend(named.filter(|constraint| matches(constraint)).cloned());
     }
 }
 
@@ -205,9 +205,9 @@ impl Views {
     /// Finds a constraint by its ID.
     pub(crate) fn constraint(&self, id: &str) -> Option<Located<'_>> {
         self.all.iter().find_map(|(table, view)| {
-            let (name, own) =
-                view.table_definition()?.named.iter().find(|(_, own)| own.id == id)?;
-            Some(Located { table, name, constraint: &own.constraint })
+            let (name, named) =
+                view.table_definition()?.named.iter().find(|(_, named)| named.id == id)?;
+            Some(Located { table, name, constraint: &named.constraint })
         })
     }
 
@@ -215,19 +215,19 @@ impl Views {
     pub(crate) fn references(&self) -> Vec<Reference> {
         let mut all = Vec::new();
         for (child, table) in self.tables() {
-            for (name, own) in &table.definition.named {
-                let Constraint::Foreign { columns, target } = &own.constraint else { continue };
+            for (name, named) in &table.definition.named {
+                let Constraint::Foreign { columns, target } = &named.constraint else { continue };
                 if let Some(Located { table, constraint: Constraint::Unique(key), .. }) =
                     self.constraint(target)
                 {
                     all.push(Reference {
                         name: name.clone(),
-                        id: own.id.clone(),
+                        id: named.id.clone(),
                         child: child.clone(),
                         columns: columns.clone(),
                         parent: table.to_owned(),
                         referenced: key.clone(),
-                        options: own.options,
+                        options: named.options,
                     });
                 }
             }

@@ -43,7 +43,7 @@ pub(crate) fn widest(of: &DataType) -> DataType {
 /// Returns the type in which a table stores values that were computed in any time zone.
 pub fn in_utc(of: &DataType) -> DataType {
     let inner =
-        |own: &FieldRef| Arc::new(Field::clone(own).with_data_type(in_utc(own.data_type())));
+        |field: &FieldRef| Arc::new(Field::clone(field).with_data_type(in_utc(field.data_type())));
     match of {
         DataType::Timestamp(unit, Some(_)) => DataType::Timestamp(*unit, Some("UTC".into())),
         DataType::List(item) => DataType::List(inner(item)),
@@ -63,7 +63,7 @@ pub(crate) fn batch_of(
     rows: usize,
 ) -> Result<RecordBatch, Error> {
     let fields =
-        names.iter().zip(&all).map(|(name, own)| Field::new(name, own.data_type().clone(), true));
+        names.iter().zip(&all).map(|(name, column)| Field::new(name, column.data_type().clone(), true));
     batch(Arc::new(Schema::new(fields.collect::<Vec<_>>())), all, rows)
 }
 
@@ -94,13 +94,13 @@ pub(crate) fn conform_in_order(
 
 /// Returns a table's own columns, after those that its files add. A table of a release before 2.0
 /// keeps the `as_of_date` that it has `stored`, because its earlier days and their readers need it.
-pub(crate) fn with_build_columns(own: &[Field], stored: &Schema) -> Schema {
+pub(crate) fn with_build_columns(columns: &[Field], stored: &Schema) -> Schema {
     let mut fields = gold_columns();
-    if own.iter().all(|field| field.name() != DAY_COLUMN) {
+    if columns.iter().all(|field| field.name() != DAY_COLUMN) {
         let day = stored.fields().iter().find(|field| is_build_day(field));
         fields.extend(day.map(|field| field.as_ref().clone()));
     }
-    fields.extend(own.iter().map(|field| field.clone().with_nullable(true)));
+    fields.extend(columns.iter().map(|field| field.clone().with_nullable(true)));
     Schema::new(fields)
 }
 
@@ -117,18 +117,18 @@ pub(crate) struct Layout {
 
 impl Layout {
     /// Sets the table's own columns. Those that do not change keep their IDs.
-    pub fn define(&mut self, own: &[Field]) {
-        let wanted = with_build_columns(own, &self.schema);
+    pub fn define(&mut self, columns: &[Field]) {
+        let wanted = with_build_columns(columns, &self.schema);
         self.schema = Arc::new(evolve(&self.schema, 0, &wanted, true).schema);
     }
 
     /// Returns whether the files of `other` can belong to this layout.
     pub fn admits(&self, other: &Self) -> bool {
-        let [own, others] = [self, other].map(|layout| {
+        let [columns, others] = [self, other].map(|layout| {
             let fields = layout.schema.fields().iter().map(|f| (f.name(), f.data_type(), id_of(f)));
             (&layout.key, layout.table, layout.date, fields.collect::<Vec<_>>())
         });
-        own == others
+        columns == others
     }
 }
 

@@ -102,8 +102,8 @@ impl Resources {
     }
 
     fn lineage_with_key(&self, key: &LineageKey) -> Result<Option<Arc<TableLineage>>, Error> {
-        if let Some(known) = self.lineages.get(key) {
-            return Ok(Some(known));
+        if let Some(cached) = self.lineages.get(key) {
+            return Ok(Some(cached));
         }
         let Some(record) = self.catalog().view().get::<TableLineages>(key)? else {
             return Ok(None);

@@ -71,9 +71,9 @@ impl Views {
         let table = &view.definition;
         let mut kinds = BTreeMap::new();
         let mut not_null = BTreeSet::new();
-        for (name, own) in &table.named {
-            let kind = match &own.constraint {
-                Constraint::Unique(key) if own.is_primary => Some(
+        for (name, named) in &table.named {
+            let kind = match &named.constraint {
+                Constraint::Unique(key) if named.is_primary => Some(
                     columns_named(key).map_or_else(|| unique_index(key), ConstraintKind::Primary),
                 ),
                 // Earlier releases store a unique index like a constraint.
@@ -85,13 +85,13 @@ impl Views {
         for (name, index) in &table.indexes {
             kinds.insert(name.clone(), ConstraintKind::Index(index.clone()));
         }
-        for own in table.unnamed() {
-            if let Some(column) = own.required_column() {
+        for constraint in table.unnamed() {
+            if let Some(column) = constraint.required_column() {
                 not_null.insert(column);
                 continue;
             }
-            let is_length = view.type_names.keys().any(|column| own.is_length_of(column));
-            let Some(kind) = self.kind(own).filter(|_| !is_length) else { continue };
+            let is_length = view.type_names.keys().any(|column| constraint.is_length_of(column));
+            let Some(kind) = self.kind(constraint).filter(|_| !is_length) else { continue };
             let stem = match &kind {
                 ConstraintKind::Unique(columns) => format!("{}_key", columns.join("_")),
                 ConstraintKind::Index(_) => "expr_idx".to_owned(),
@@ -102,7 +102,7 @@ impl Views {
             kinds.insert(name, kind);
         }
         let listed = |(name, kind): (String, ConstraintKind)| ListedConstraint {
-            options: table.named.get(&name).map(|own| own.options).unwrap_or_default(),
+            options: table.named.get(&name).map(|named| named.options).unwrap_or_default(),
             comment: table.remarks.get(&name).cloned(),
             name,
             kind,

@@ -48,7 +48,7 @@ pub(crate) fn overlap(a: &DataFile, b: &DataFile) -> bool {
 fn limits(scope: &Scope, key: &str) -> Result<(Option<u64>, Option<u64>), Error> {
     let table = scope.committed(key).map(|(table, _)| table);
     let files = table.and_then(|table| scope.files_at(&table, table.version.max(scope.version)));
-    let last = end(files.iter().flatten().map(|own| &own.file));
+    let last = end(files.iter().flatten().map(|part| &part.file));
     Ok((scope.catalog.view().unused_row_number(scope.tenant, key, last)?, last))
 }
 
@@ -96,7 +96,7 @@ impl Counted {
     }
 
     pub(super) fn of_flushed(&self, file: FileId) -> Option<&RoaringTreemap> {
-        self.flushed.iter().find(|(own, _)| *own == file).map(|(_, numbers)| numbers)
+        self.flushed.iter().find(|(flushed_file, _)| *flushed_file == file).map(|(_, numbers)| numbers)
     }
 }
 

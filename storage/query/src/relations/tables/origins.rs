@@ -58,10 +58,10 @@ pub(crate) struct Lineage {
 
 impl Lineage {
     pub fn add_input(&mut self, input: GoldInput) {
-        match self.inputs.iter_mut().find(|known| known.table == input.table) {
-            Some(known)
-                if (known.watermark, known.looked_up) > (input.watermark, input.looked_up) => {}
-            Some(known) => *known = input,
+        match self.inputs.iter_mut().find(|listed| listed.table == input.table) {
+            Some(listed)
+                if (listed.watermark, listed.looked_up) > (input.watermark, input.looked_up) => {}
+            Some(listed) => *listed = input,
             None => self.inputs.push(input),
         }
     }
@@ -107,10 +107,10 @@ impl Lineage {
 
     /// Removes the queries that read the table itself, and the definitions that no query needs.
     pub fn without_readers_of(mut self, key: &str) -> Self {
-        let own = format!("gold.{key}");
-        self.reads.remove(&own);
+        let qualified_name = format!("gold.{key}");
+        self.reads.remove(&qualified_name);
         let before = self.queries.len();
-        self.queries.retain(|query| !self.context.with_sources(&query.reads).contains(&own));
+        self.queries.retain(|query| !self.context.with_sources(&query.reads).contains(&qualified_name));
         if self.queries.len() < before {
             self.supply = Supply::Mixed;
         }

@@ -35,17 +35,17 @@ pub(crate) struct Record {
 }
 
 impl Records {
-    /// Parses the records, except for those that `known` has in the same version.
+    /// Parses the records, except for those that `previous` has in the same version.
     pub fn parse(
         versions: RecordVersions,
         stored: impl IntoIterator<Item = TableRecord>,
-        known: Option<&Self>,
+        previous: Option<&Self>,
     ) -> Result<Self> {
         let mut all = Self { versions, by_key: BTreeMap::new(), bytes: 0 };
         for TableRecord { id, key, definition, version } in stored {
-            let known = known.and_then(|own| own.by_key.get(&key));
-            let table = match known.filter(|own| own.version == version) {
-                Some(own) => Arc::clone(&own.table),
+            let cached = previous.and_then(|records| records.by_key.get(&key));
+            let table = match cached.filter(|record| record.version == version) {
+                Some(record) => Arc::clone(&record.table),
                 None => Arc::new(serde_json::from_str(&definition).map_err(|e| {
                     StorageError::corrupt(format!("the record of table {key}"), e.to_string())
                 })?),
@@ -57,7 +57,7 @@ impl Records {
     }
 
     fn tables(&self) -> impl Iterator<Item = (String, Arc<SavedRelation>)> + '_ {
-        self.by_key.iter().map(|(key, own)| (key.clone(), Arc::clone(&own.table)))
+        self.by_key.iter().map(|(key, record)| (key.clone(), Arc::clone(&record.table)))
     }
 }
 
@@ -98,7 +98,7 @@ impl Views {
 
     /// Returns the version of the tables' definitions, on which plans depend as on the pack's hash.
     pub(crate) fn definitions_version(&self) -> Option<u64> {
-        self.records.as_ref().map(|own| own.versions.definitions)
+        self.records.as_ref().map(|records| records.versions.definitions)
     }
 
     /// Returns whether a definition, or the rows of one of these tables, have changed in `now`.
@@ -114,12 +114,12 @@ impl Views {
         let Some(records) = self.records.as_ref().filter(|_| pack.pack.name() == VIEWS) else {
             return Arc::clone(pack);
         };
-        let own = Self::of(std::slice::from_ref(pack));
-        if own.records.is_some() || own.provenance.is_some() {
+        let views = Self::of(std::slice::from_ref(pack));
+        if views.records.is_some() || views.provenance.is_some() {
             return Arc::clone(pack);
         }
-        let all = records.tables().chain(own.all.clone()).collect();
-        Self { all, records: Some(Arc::clone(records)), ..Self::clone(&own) }.attached_to(pack)
+        let all = records.tables().chain(views.all.clone()).collect();
+        Self { all, records: Some(Arc::clone(records)), ..Self::clone(&views) }.attached_to(pack)
     }
 
     /// Returns a copy of a pack for which [`Self::of`] returns these views.

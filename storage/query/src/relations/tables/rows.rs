@@ -93,7 +93,7 @@ impl fmt::Debug for Rows {
 /// Returns a digest of each row.
 pub(crate) fn digests(columns: &[ArrayRef]) -> Result<Vec<u128>, Error> {
     let fields = columns.iter().map(|values| SortField::new(values.data_type().clone()));
-    let rows = RowConverter::new(fields.collect()).and_then(|own| own.convert_columns(columns));
+    let rows = RowConverter::new(fields.collect()).and_then(|converter| converter.convert_columns(columns));
     Ok(rows.map_err(failed)?.iter().map(|row| xxh3_128(row.as_ref())).collect())
 }
 
@@ -144,14 +144,14 @@ impl Rows {
         key: &str,
         columns: &[Field],
     ) -> Result<Self, Error> {
-        let known = scope.find(Layer::Gold, key)?;
-        let table = known.as_ref().map_or_else(TableId::generate, |table| table.id);
+        let existing = scope.find(Layer::Gold, key)?;
+        let table = existing.as_ref().map_or_else(TableId::generate, |table| table.id);
         let schema = Arc::new(Schema::empty());
         let mut layout = Layout { key: key.to_owned(), table, date: today(), schema };
         let build = last_build(&scope.catalog.view(), table)?.filter(GoldBuild::is_frozen);
-        if let Some((known, build)) = known.as_ref().zip(build) {
+        if let Some((existing, build)) = existing.as_ref().zip(build) {
             // The files can then continue the table that has the key.
-            let mut day = decode_schema(key, &known.schema_ipc)?.fields().to_vec();
+            let mut day = decode_schema(key, &existing.schema_ipc)?.fields().to_vec();
             day.retain(|field| is_build_day(field));
             layout.schema = Arc::new(Schema::new(day));
             layout.date = build.date;
@@ -161,7 +161,7 @@ impl Rows {
             host: Arc::clone(host),
             cache: CachedFiles::of(scope),
             layout,
-            is_new: known.is_none(),
+            is_new: existing.is_none(),
             base: None,
             files: Vec::new(),
             buffer: Vec::new(),
@@ -300,8 +300,8 @@ impl Rows {
         let mut all = Vec::new();
         'keys: for (key, values) in keys {
             let mut filters = Vec::new();
-            for (own, other) in key.iter().zip(*values) {
-                let Some((name, other)) = column_named(own).zip(column_named(other)) else {
+            for (key_part, other) in key.iter().zip(*values) {
+                let Some((name, other)) = column_named(key_part).zip(column_named(other)) else {
                     continue;
                 };
                 match self.as_values_of(&name, new, &other)? {
@@ -324,7 +324,7 @@ impl Rows {
         new: &Self,
         other: &str,
     ) -> Result<Option<Vec<Expr>>, Error> {
-        let [own, given] = [(self, name), (new, other)].map(|(rows, name)| {
+        let [stored_type, new_type] = [(self, name), (new, other)].map(|(rows, name)| {
             let field = rows.layout.schema.field_with_name(name).ok()?;
             let is_loose = matches!(
                 SqlType::of(field.metadata()),
@@ -333,7 +333,7 @@ impl Rows {
             (!is_loose && !field.data_type().is_nested()).then(|| field.data_type().clone())
         });
         let is_alike = |(a, b): &(DataType, DataType)| a == b || a.is_integer() && b.is_integer();
-        let Some((of, _)) = own.zip(given).filter(is_alike) else { return Ok(None) };
+        let Some((of, _)) = stored_type.zip(new_type).filter(is_alike) else { return Ok(None) };
         let mut all = Vec::new();
         for rows in &new.buffer {
             let values = rows.column_by_name(other).map(|values| strict_cast(values, &of));
@@ -378,13 +378,13 @@ impl Rows {
         for file in files {
             parts.push(self.cache.part(file).await?);
         }
-        for own in self.base.iter().flat_map(|base| &base.deleted) {
-            match parts.iter_mut().find(|part| part.file.id == own.file.id) {
-                Some(part) if part.deleted.is_disjoint(&own.deleted) => {
-                    part.deleted |= &own.deleted
+        for deletion in self.base.iter().flat_map(|base| &base.deleted) {
+            match parts.iter_mut().find(|part| part.file.id == deletion.file.id) {
+                Some(part) if part.deleted.is_disjoint(&deletion.deleted) => {
+                    part.deleted |= &deletion.deleted
                 }
                 Some(_) => return Err(conflict(&self.layout.key)),
-                None => moved.push(own),
+                None => moved.push(deletion),
             }
         }
         if !moved.is_empty() {
@@ -451,11 +451,11 @@ impl Rows {
             self.delete_counted(&numbers.into_iter().collect())?;
         }
         for (Part { file, .. }, deleted) in parts.into_iter().zip(positions) {
-            if let Some((_, own)) = self.files.iter_mut().find(|(own, _)| own.file.id == file.id) {
-                *own |= deleted;
+            if let Some((_, deleted_rows)) = self.files.iter_mut().find(|(staged, _)| staged.file.id == file.id) {
+                *deleted_rows |= deleted;
             } else if let Some(base) = self.base.as_mut().filter(|_| !deleted.is_empty()) {
-                match base.deleted.iter_mut().find(|own| own.file.id == file.id) {
-                    Some(own) => own.deleted |= deleted,
+                match base.deleted.iter_mut().find(|part| part.file.id == file.id) {
+                    Some(part) => part.deleted |= deleted,
                     None => base.deleted.push(Part { file, deleted }),
                 }
             }
@@ -467,8 +467,8 @@ impl Rows {
     fn delete_counted(&mut self, gone: &RoaringTreemap) -> Result<(), Error> {
         let mut numbers = self.counted.buffered.iter();
         for rows in &mut self.buffer {
-            let own = numbers.by_ref().take(rows.num_rows());
-            let kept: Vec<_> = own.map(|number| !gone.contains(number)).collect();
+            let batch_numbers = numbers.by_ref().take(rows.num_rows());
+            let kept: Vec<_> = batch_numbers.map(|number| !gone.contains(number)).collect();
             *rows = filter_record_batch(rows, &BooleanArray::from(kept)).map_err(failed)?;
         }
         self.buffer.retain(|rows| rows.num_rows() > 0);

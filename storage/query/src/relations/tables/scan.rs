@@ -53,8 +53,8 @@ pub(crate) fn hidden_columns(scope: &Scope, view: &SavedTable) -> Vec<Field> {
     let mut all = Vec::from_iter(ctid::is_shown(scope, view).then(ctid_field));
     if let Some(rows) = view.rows().filter(|rows| rows.addressed.is_some()) {
         all.push(Field::new(ADDRESS, DataType::Int64, true));
-        all.extend(rows.layout.schema.fields().iter().filter(|own| has_dates(own)).map(|own| {
-            Field::new(format!("{STORED}{}", own.name()), own.data_type().clone(), true)
+        all.extend(rows.layout.schema.fields().iter().filter(|field| has_dates(field)).map(|field| {
+            Field::new(format!("{STORED}{}", field.name()), field.data_type().clone(), true)
         }));
     }
     all
@@ -81,7 +81,7 @@ pub(crate) async fn with_ctid(
     }
     let mut fields = plain.schema().fields().to_vec();
     let default = |name: &String| Some((name.clone(), plain.get_column_default(name)?.clone()));
-    let mut defaults: HashMap<_, _> = fields.iter().filter_map(|own| default(own.name())).collect();
+    let mut defaults: HashMap<_, _> = fields.iter().filter_map(|field| default(field.name())).collect();
     defaults.insert(CTID.to_owned(), declared::default_of(&SqlType::Tid));
     fields.push(Arc::new(Field::new(CTID, DataType::Utf8, true)));
     let stored = Arc::clone(table.stored());
@@ -231,9 +231,9 @@ impl Source {
     }
 
     fn numbers(&self, part: &Part) -> Range<u64> {
-        let mut staged = self.changed.iter().flat_map(|rows| &rows.files).map(|(own, _)| own);
-        let own = staged.find(|own| own.file.id == part.file.id);
-        own.map_or_else(|| numbering::of_file(&part.file), |own| own.numbers.clone())
+        let mut staged = self.changed.iter().flat_map(|rows| &rows.files).map(|(staged_file, _)| staged_file);
+        let staged_file = staged.find(|staged_file| staged_file.file.id == part.file.id);
+        staged_file.map_or_else(|| numbering::of_file(&part.file), |staged_file| staged_file.numbers.clone())
     }
 
     /// Returns the position in a part of the row that has a `ctid`.
@@ -286,8 +286,8 @@ impl Table {
         let mut listed = filters.iter().filter_map(listed_values);
         if let Some((_, values)) = listed.find(|(name, _)| self.shows_ctid && *name == CTID) {
             let numbers = values.iter().filter_map(|value| ctid::number(value.try_as_str()??));
-            let own = |part| numbers.clone().filter_map(|at| source.position(part, at)).collect();
-            return Ok(source.parts.iter().map(|part| Some(own(part))).collect());
+            let positions_in = |part| numbers.clone().filter_map(|at| source.position(part, at)).collect();
+            return Ok(source.parts.iter().map(|part| Some(positions_in(part))).collect());
         }
         let all = source.parts.iter().map(|part| &part.file).collect();
         let files =
@@ -382,7 +382,7 @@ impl Scan {
         let is_numbered = self.shows_ctid || rows.addressed.is_some();
         let numbers = rows.counted.buffered.iter().take_while(|_| is_numbered);
         let numbers: Vec<_> = numbers.collect();
-        let addresses = Numbering::Listed(numbers.iter().map(|own| own | IN_MEMORY).collect());
+        let addresses = Numbering::Listed(numbers.iter().map(|number| number | IN_MEMORY).collect());
         let batches = stream::iter(rows.buffer.clone()).map(Ok).boxed();
         self.complete(batches, 0..u64::MAX, addresses, Numbering::Listed(numbers))
     }
@@ -390,9 +390,9 @@ impl Scan {
     async fn open(self, number: usize) -> Result<Batches, Error> {
         let part = &self.source.parts[number];
         let store = &self.source.store;
-        let own = self.schema.fields().iter().map(|field| field.name().as_str());
-        let repeated = own.clone().filter_map(|name| name.strip_prefix(STORED));
-        let mut names: Vec<_> = own.chain(repeated).map(str::to_owned).collect();
+        let columns = self.schema.fields().iter().map(|field| field.name().as_str());
+        let repeated = columns.clone().filter_map(|name| name.strip_prefix(STORED));
+        let mut names: Vec<_> = columns.chain(repeated).map(str::to_owned).collect();
         // A file may have none of the other columns.
         names.push("_snapshot".to_owned());
         let addresses = Numbering::From((number as u64) << POSITION_BITS);
@@ -433,18 +433,18 @@ impl Scan {
         addresses: Numbering,
         ctids: Numbering,
     ) -> Batches {
-        let is_addressed = self.source.changed.as_ref().is_some_and(|own| own.addressed.is_some());
+        let is_addressed = self.source.changed.as_ref().is_some_and(|rows| rows.addressed.is_some());
         let convert = move |rows: Result<RecordBatch, Error>| {
             let rows = rows?;
             let count = if is_addressed || self.shows_ctid { rows.num_rows() } else { 0 };
-            let own: Vec<u64> = positions.by_ref().take(count).collect();
+            let batch_positions: Vec<u64> = positions.by_ref().take(count).collect();
             conform(&rows, &self.schema, |name| match name {
                 ADDRESS if is_addressed => {
-                    let all = own.iter().map(|at| addresses.at(*at) as i64);
+                    let all = batch_positions.iter().map(|at| addresses.at(*at) as i64);
                     Some(Arc::new(Int64Array::from_iter_values(all)) as ArrayRef)
                 }
                 CTID if self.shows_ctid => {
-                    let all = own.iter().map(|at| ctid::text(ctids.at(*at)));
+                    let all = batch_positions.iter().map(|at| ctid::text(ctids.at(*at)));
                     Some(Arc::new(StringArray::from_iter_values(all)) as ArrayRef)
                 }
                 _ => rows.column_by_name(name.strip_prefix(STORED)?).cloned(),

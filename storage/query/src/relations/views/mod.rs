@@ -75,8 +75,8 @@ impl Scope {
     /// Returns the tenant's views. Like table definitions, they do not depend on the snapshot.
     pub(crate) fn saved_views(&self) -> lakewright_storage::Result<Arc<Views>> {
         // A build expands the views of its own version.
-        if let Some(own) = self.overlay.pack.as_ref().filter(|_| !self.is_in_other_pack()) {
-            return Ok(Views::of(std::slice::from_ref(own)));
+        if let Some(current_pack) = self.overlay.pack.as_ref().filter(|_| !self.is_in_other_pack()) {
+            return Ok(Views::of(std::slice::from_ref(current_pack)));
         }
         if let Some(unsaved) = &self.views.unsaved {
             return Ok(Arc::clone(unsaved));
@@ -87,11 +87,11 @@ impl Scope {
     /// Returns whether the SQL being planned is a model's, which was written for PostgreSQL.
     pub(crate) fn is_in_model(&self) -> Result<bool, Error> {
         let mart = self.overlay.chain.last().map(|(_, name)| name);
-        let own = self.views.enclosing.last().or(mart).filter(|_| !self.is_in_other_pack());
-        let Some(own) = own else {
+        let enclosing = self.views.enclosing.last().or(mart).filter(|_| !self.is_in_other_pack());
+        let Some(enclosing) = enclosing else {
             return Ok(self.views.is_writing && !self.is_in_other_pack());
         };
-        Ok(self.saved_views()?.all.get(own).is_some_and(|view| view.is_model()))
+        Ok(self.saved_views()?.all.get(enclosing).is_some_and(|view| view.is_model()))
     }
 }
 

@@ -187,31 +187,31 @@ impl Views {
 
     /// Returns every relation that a view reads, directly or through other views, as `schema.name`.
     pub fn sources(&self, name: &str) -> BTreeSet<String> {
-        let mut found = BTreeSet::new();
+        let mut sources = BTreeSet::new();
         let mut pending = vec![name];
         while let Some(name) = pending.pop() {
             for read in self.all.get(name).into_iter().flat_map(|view| view.reads()) {
-                if found.insert(read.clone()) {
+                if sources.insert(read.clone()) {
                     pending.extend(read.strip_prefix("gold."));
                 }
             }
         }
-        found
+        sources
     }
 
     /// Returns the views that read a matching `schema.name`, directly or through other views.
     pub fn readers(&self, matches: impl Fn(&str) -> bool) -> BTreeSet<String> {
-        let mut found = BTreeSet::<String>::new();
+        let mut dependents = BTreeSet::<String>::new();
         loop {
-            let before = found.len();
+            let before = dependents.len();
             for (name, view) in &self.all {
-                let is_found = |r: &str| r.strip_prefix("gold.").is_some_and(|v| found.contains(v));
+                let is_found = |r: &str| r.strip_prefix("gold.").is_some_and(|v| dependents.contains(v));
                 if view.reads().iter().any(|read| matches(read) || is_found(read)) {
-                    found.insert(name.clone());
+                    dependents.insert(name.clone());
                 }
             }
-            if found.len() == before {
-                return found;
+            if dependents.len() == before {
+                return dependents;
             }
         }
     }

@@ -64,19 +64,19 @@ impl SavedView {
         if self.renamed_from.is_empty() && !self.sql.contains('*') {
             return self.sql.clone();
         }
-        let distinct: BTreeSet<_> = self.names().map(|(own, _)| own).collect();
+        let distinct: BTreeSet<_> = self.names().map(|(query_name, _)| query_name).collect();
         if distinct.len() < self.columns.len() {
-            let own: Vec<_> = (0..self.columns.len()).map(|at| format!("c{at}")).collect();
-            let items = own
+            let aliases: Vec<_> = (0..self.columns.len()).map(|at| format!("c{at}")).collect();
+            let items = aliases
                 .iter()
                 .zip(&self.columns)
-                .map(|(own, (name, _))| format!("{own} AS {}", quote::identifier(name)));
+                .map(|(alias, (name, _))| format!("{alias} AS {}", quote::identifier(name)));
             let items = items.collect::<Vec<_>>().join(", ");
-            return format!("SELECT {items} FROM ({}) AS v ({})", self.sql, own.join(", "));
+            return format!("SELECT {items} FROM ({}) AS v ({})", self.sql, aliases.join(", "));
         }
         let items: Vec<_> = self
             .names()
-            .map(|(own, name)| format!("{} AS {}", quote::identifier(own), quote::identifier(name)))
+            .map(|(query_name, name)| format!("{} AS {}", quote::identifier(query_name), quote::identifier(name)))
             .collect();
         format!("SELECT {} FROM ({}) AS v", items.join(", "), self.sql)
     }

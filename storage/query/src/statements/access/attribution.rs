@@ -21,19 +21,19 @@ pub(crate) async fn relations_read(
     planned: &Planned,
 ) -> Result<BTreeSet<String>, Error> {
     let scope = planner.scope.unrestricted();
-    let mut found = BTreeSet::new();
+    let mut names = BTreeSet::new();
     for (layer, name) in catalog::tables_read(planned.plan())? {
         let (schema, table) = scope.address(layer, &name)?;
-        found.extend([format!("{layer}.{name}"), format!("{schema}.{table}")]);
+        names.extend([format!("{layer}.{name}"), format!("{schema}.{table}")]);
         if layer == Layer::Platinum {
             let subject = scope.find(layer, &name)?.map(|index| index.subject);
             let source = scope.find(Layer::Silver, &subject.unwrap_or_default())?;
-            found.extend(source.map(|table| format!("silver.{}", table.name)));
+            names.extend(source.map(|table| format!("silver.{}", table.name)));
         }
     }
     let views = planner.scope.saved_views()?;
     if !views.may_be_read_by(sql) {
-        return Ok(found);
+        return Ok(names);
     }
     // The plan no longer has the views. A statement such as `EXPLAIN` names none.
     let named = check::relations_in(planner, sql, scope.search.first().copied()).await;
@@ -42,11 +42,11 @@ pub(crate) async fn relations_read(
         let view = name.strip_prefix("gold.").and_then(|key| views.all.get_key_value(key));
         let Some((key, view)) = view.filter(|(_, view)| !view.stores_rows()) else { continue };
         let (schema, name) = view.address(key);
-        if found.insert(format!("{schema}.{name}")) {
+        if names.insert(format!("{schema}.{name}")) {
             pending.extend(view.reads().iter().cloned());
         }
     }
-    Ok(found)
+    Ok(names)
 }
 
 /// Like `relations_read`, for a query that has no plan yet, or that the user may not run.
@@ -59,8 +59,8 @@ pub(crate) async fn relations_of(scope: &Scope, sql: &str) -> Result<BTreeSet<St
         // The user was refused before the mistake was found.
         Err(_) if scope.access.rights.is_some() => {
             let mut named = check::relations_in(&free, sql, scope.search.first().copied()).await?;
-            let known = change::addresses(&free.scope)?;
-            named.retain(|own| known.iter().any(|(of, name)| *own == format!("{of}.{name}")));
+            let addresses = change::addresses(&free.scope)?;
+            named.retain(|relation| addresses.iter().any(|(of, name)| *relation == format!("{of}.{name}")));
             Ok(named)
         }
         Err(e) => Err(e),

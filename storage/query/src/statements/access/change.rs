@@ -70,11 +70,11 @@ fn check_groups(
         false => is_role(new, name),
     };
     let mut notices = Vec::new();
-    for (table, own) in &new.row_security {
+    for (table, security) in &new.row_security {
         let stored = old.row_security.get(table);
-        for (name, RowPolicy { condition, .. }) in &own.policies {
+        for (name, RowPolicy { condition, .. }) in &security.policies {
             let is_old =
-                stored.is_some_and(|own| own.policies.values().any(|p| p.condition == *condition));
+                stored.is_some_and(|security| security.policies.values().any(|p| p.condition == *condition));
             for unknown in unknown_roles(condition, &is_known) {
                 let title = policy_title(table, name);
                 let group = unknown.name;
@@ -118,7 +118,7 @@ pub(crate) fn change_access<'a>(
         let stored = caller.scope.stored_rules()?;
         let users = users::all(&catalog.view(), tenant)?;
         let inherited = created.iter().flat_map(|table| {
-            let names = stored.row_security.get(table).into_iter().flat_map(|own| &own.policies);
+            let names = stored.row_security.get(table).into_iter().flat_map(|security| &security.policies);
             names.map(|(name, _)| (table.clone(), name.clone()))
         });
         let mut editor = Editor::new(caller, &stored, users)?;
@@ -164,15 +164,15 @@ fn resolve_address(scope: &Scope, written: &ViewName) -> Result<Address, Error> 
 
 /// Removes the entries that have no effect.
 fn remove_empty(rules: &mut AccessRules) {
-    let held = rules.grants.iter().filter(|grant| !grant.privileges.is_empty());
-    let held: BTreeSet<_> = held.map(|grant| (grant.to.clone(), grant.on.clone())).collect();
+    let grants = rules.grants.iter().filter(|grant| !grant.privileges.is_empty());
+    let granted: BTreeSet<_> = grants.map(|grant| (grant.to.clone(), grant.on.clone())).collect();
     rules.grants.retain(|grant| match &grant.on {
         Securable::Table(schema, _) if grant.privileges.is_empty() => {
-            held.contains(&(grant.to.clone(), Securable::NewTables(schema.clone())))
+            granted.contains(&(grant.to.clone(), Securable::NewTables(schema.clone())))
         }
         _ => !grant.privileges.is_empty(),
     });
-    rules.row_security.retain(|_, own| *own != RowSecurity::default());
+    rules.row_security.retain(|_, security| *security != RowSecurity::default());
     let mut ruled = rules.relations();
     let waiting = rules.table_masks.iter().filter(|mask| mask.schema == "silver");
     ruled.extend(waiting.map(|mask| format!("silver.{}", mask.table)));
@@ -202,7 +202,7 @@ impl<'a> Editor<'a> {
             );
             return Err(Error::new(ErrorCode::ResourceExhausted, message));
         }
-        for (table, _) in rules.row_security.iter().filter(|(_, own)| !own.is_enabled) {
+        for (table, _) in rules.row_security.iter().filter(|(_, security)| !security.is_enabled) {
             notices.insert(format!("the policies of {table} have no effect until ALTER TABLE {table} ENABLE ROW LEVEL SECURITY"));
         }
         Ok(RuleChange { rules, action, notices, revoked })
@@ -232,7 +232,7 @@ impl<'a> Editor<'a> {
                     let group = Grantee::Group(name.clone());
                     let mut tables = self.rules.row_security.iter();
                     if let Some((table, _)) =
-                        tables.find(|(_, own)| own.policies.values().any(|p| p.to.contains(&group)))
+                        tables.find(|(_, security)| security.policies.values().any(|p| p.to.contains(&group)))
                     {
                         return Err(invalid(format!(
                             "a policy of {table} names group {name}; change it first"
@@ -358,14 +358,14 @@ impl<'a> Editor<'a> {
 
     /// Returns the tables of some schemas, including dropped ones that still have grants.
     fn tables_in(&self, schemas: &[String]) -> Result<BTreeSet<Securable>, Error> {
-        let known = listing::schema_names(&self.planner.scope)?;
+        let schema_names = listing::schema_names(&self.planner.scope)?;
         let is_known = |name: &String| {
-            known.contains(name)
+            schema_names.contains(name)
                 || self.rules.grants.iter().any(|grant| match &grant.on {
                     Securable::Database => false,
-                    Securable::Schema(own)
-                    | Securable::NewTables(own)
-                    | Securable::Table(own, _) => own == name,
+                    Securable::Schema(schema)
+                    | Securable::NewTables(schema)
+                    | Securable::Table(schema, _) => schema == name,
                 })
         };
         if let Some(name) = schemas.iter().find(|name| !is_known(name)) {
@@ -396,8 +396,8 @@ impl<'a> Editor<'a> {
         };
         // The privileges that lift masks and policies must be named.
         let mut privileges = if listed.is_empty() { possible } else { listed }.to_vec();
-        privileges.retain(|own| !adds || !listed.is_empty() || matches!(own, Select | Usage));
-        if privileges.is_empty() || privileges.iter().any(|own| !possible.contains(own)) {
+        privileges.retain(|privilege| !adds || !listed.is_empty() || matches!(privilege, Select | Usage));
+        if privileges.is_empty() || privileges.iter().any(|privilege| !possible.contains(privilege)) {
             return Err(invalid(format!(
                 "the privileges of this kind of object are {}",
                 keywords(possible)
@@ -410,7 +410,7 @@ impl<'a> Editor<'a> {
             }
             Target::Database(name) => return Err(missing("database", name)),
             Target::AllTables(all) | Target::NewTables(all)
-                if all.iter().any(|own| own == "bronze") =>
+                if all.iter().any(|schema| schema == "bronze") =>
             {
                 return Err(self.raw("bronze"));
             }
@@ -448,7 +448,7 @@ impl<'a> Editor<'a> {
         }
         if privileges.contains(&Load) && !self.planner.scope.catalog.supports(Feature::Version2)? {
             // `REVOKE ALL` must work during an upgrade, when nobody has the privilege yet.
-            privileges.retain(|own| *own != Load);
+            privileges.retain(|privilege| *privilege != Load);
             if adds {
                 self.planner.scope.catalog.require(Feature::Version2)?;
             }
@@ -464,10 +464,10 @@ impl<'a> Editor<'a> {
                 }));
             }
             for object in &objects {
-                let held = self.rules.entry(grantee, object);
+                let granted = self.rules.entry(grantee, object);
                 match adds {
-                    true => held.extend(&privileges),
-                    false => held.retain(|own| !privileges.contains(own)),
+                    true => granted.extend(&privileges),
+                    false => granted.retain(|privilege| !privileges.contains(privilege)),
                 }
             }
         }
@@ -516,12 +516,12 @@ impl<'a> Editor<'a> {
 pub(super) fn void_policies(old: &AccessRules, new: &AccessRules) -> Vec<String> {
     let shared = Arc::new(new.clone());
     let mut notices = Vec::new();
-    for (table, own) in new.row_security.iter().filter(|(_, own)| own.is_enabled) {
+    for (table, security) in new.row_security.iter().filter(|(_, security)| security.is_enabled) {
         let (schema, relation) = table.split_once('.').unwrap_or_default();
         let reads_all =
             |to: &Grantee| Rights::of(Arc::clone(&shared), to).policies(schema, relation).is_none();
-        for (name, policy) in &own.policies {
-            let earlier = old.row_security.get(table).and_then(|own| own.policies.get(name));
+        for (name, policy) in &security.policies {
+            let earlier = old.row_security.get(table).and_then(|security| security.policies.get(name));
             let is_new = earlier != Some(policy) && !policy.condition.eq_ignore_ascii_case("true");
             if is_new && policy.to.iter().any(reads_all) {
                 notices.push(format!(

@@ -65,21 +65,21 @@ impl Builder<'_> {
         let dropped = self.stored.groups.keys().filter(|name| !declared.contains_key(*name));
         editor.revoked.extend(dropped.map(|name| Revocation::Group(Grantee::Group(name.clone()))));
         editor.rules.groups.retain(|name, _| declared.contains_key(name));
-        for (name, own) in declared {
+        for (name, declaration) in declared {
             if !editor.rules.groups.contains_key(name) {
                 let create = Step::CreateGroup { name: name.clone(), members: Vec::new() };
                 Box::pin(editor.run(&create)).await?;
             }
             let group = editor.rules.groups.entry(name.clone()).or_default();
             group.members.clear();
-            if own.preset != group.preset.is_some() {
+            if declaration.preset != group.preset.is_some() {
                 // The document has the grants on the relations that exist now.
-                let granted = own.preset.then(|| presets::available(&self.planner.scope, name));
+                let granted = declaration.preset.then(|| presets::available(&self.planner.scope, name));
                 group.preset = about("group", name, granted.transpose())?;
             }
         }
-        for (name, own) in declared {
-            let members = Vec::from_iter(own.members.iter().cloned());
+        for (name, declaration) in declared {
+            let members = Vec::from_iter(declaration.members.iter().cloned());
             about("group", name, editor.set_members(true, name, &members))?;
         }
         Ok(())
@@ -93,8 +93,8 @@ impl Builder<'_> {
     async fn grants(&mut self) -> Result<(), Error> {
         let mut exact = AccessRules::default();
         let document = self.document;
-        for (name, own) in &document.grants {
-            about("the grants of", name, self.grants_of(name, own, &mut exact).await)?;
+        for (name, grants) in &document.grants {
+            about("the grants of", name, self.grants_of(name, grants, &mut exact).await)?;
         }
         // The statements also add entries, to keep default privileges from existing tables.
         self.editor.rules.grants = exact.grants;
@@ -104,32 +104,32 @@ impl Builder<'_> {
     async fn grants_of(
         &mut self,
         name: &str,
-        own: &GrantsDocument,
+        grants: &GrantsDocument,
         exact: &mut AccessRules,
     ) -> Result<(), Error> {
         let to = vec![name.to_owned()];
         let grantee = self.editor.grantees(&to)?.pop_first().unwrap_or(Grantee::Public);
         // Two spellings would let one entry keep what the other revokes.
-        if let Some(known) = name_of(&grantee, &self.editor.users).filter(|known| known != name) {
-            return Err(invalid(format!("write this grantee as {known}")));
+        if let Some(canonical) = name_of(&grantee, &self.editor.users).filter(|canonical| canonical != name) {
+            return Err(invalid(format!("write this grantee as {canonical}")));
         }
         let mut entries: Vec<(Securable, Target, &BTreeSet<Privilege>)> = Vec::new();
         let database = Target::Database(self.planner.scope.slug.to_string());
-        entries.push((Securable::Database, database, &own.database));
-        for (schema, held) in &own.schemas {
+        entries.push((Securable::Database, database, &grants.database));
+        for (schema, privileges) in &grants.schemas {
             let target = Target::Schemas(vec![schema.clone()]);
-            entries.push((Securable::Schema(schema.clone()), target, held));
+            entries.push((Securable::Schema(schema.clone()), target, privileges));
         }
-        for (schema, held) in &own.other_tables {
+        for (schema, privileges) in &grants.other_tables {
             let target = Target::NewTables(vec![schema.clone()]);
-            entries.push((Securable::NewTables(schema.clone()), target, held));
+            entries.push((Securable::NewTables(schema.clone()), target, privileges));
         }
-        for (table, held) in &own.tables {
+        for (table, privileges) in &grants.tables {
             let table = address(table)?;
             let target = Target::Tables(vec![written(&table)]);
-            entries.push((Securable::Table(table.0, table.1), target, held));
+            entries.push((Securable::Table(table.0, table.1), target, privileges));
         }
-        for (on, target, held) in entries {
+        for (on, target, wanted_privileges) in entries {
             let object = match &on {
                 Securable::Database => String::new(),
                 Securable::Schema(schema) | Securable::NewTables(schema) => schema.clone(),
@@ -140,16 +140,16 @@ impl Builder<'_> {
                 self.editor.rules.entry(&grantee, &on);
             }
             let stored = self.stored.grant(&grantee, &on).filter(|grant| grant.on == on);
-            if stored.is_some_and(|grant| grant.privileges == *held) {
+            if stored.is_some_and(|grant| grant.privileges == *wanted_privileges) {
                 // It was checked when it was granted.
-            } else if !held.is_empty() {
-                let privileges = held.iter().copied().collect();
+            } else if !wanted_privileges.is_empty() {
+                let privileges = wanted_privileges.iter().copied().collect();
                 let step = Step::Privileges { adds: true, privileges, on: target, to: to.clone() };
                 Box::pin(self.editor.run(&step)).await?;
             } else if let Target::Tables(names) = &target {
                 names.iter().try_for_each(|name| self.editor.table(name).map(drop))?;
             }
-            exact.entry(&grantee, &on).clone_from(held);
+            exact.entry(&grantee, &on).clone_from(wanted_privileges);
         }
         Ok(())
     }
@@ -157,7 +157,7 @@ impl Builder<'_> {
     async fn policies(&mut self) -> Result<(), Error> {
         let mut all = BTreeMap::new();
         let document = self.document;
-        for (table, own) in &document.policies {
+        for (table, security) in &document.policies {
             if !self.is_awaited(table)? {
                 about(
                     "the policies of",
@@ -166,11 +166,11 @@ impl Builder<'_> {
                 )?;
             }
             let mut policies = BTreeMap::new();
-            for (name, policy) in &own.policies {
+            for (name, policy) in &security.policies {
                 let built = Box::pin(self.policy(table, name, policy)).await;
                 policies.insert(name.clone(), about("in", &policy_title(table, name), built)?);
             }
-            all.insert(table.clone(), RowSecurity { is_enabled: own.enabled, policies });
+            all.insert(table.clone(), RowSecurity { is_enabled: security.enabled, policies });
         }
         self.editor.rules.row_security = all;
         Ok(())
@@ -180,14 +180,14 @@ impl Builder<'_> {
         &mut self,
         table: &str,
         name: &str,
-        own: &PolicyDocument,
+        document: &PolicyDocument,
     ) -> Result<RowPolicy, Error> {
-        let to = self.editor.grantees(&Vec::from_iter(own.to.iter().cloned()))?;
+        let to = self.editor.grantees(&Vec::from_iter(document.to.iter().cloned()))?;
         if to.is_empty() {
             return Err(invalid("`to` needs a group, a user or public"));
         }
-        let condition = own.using.trim().to_owned();
-        let new = RowPolicy { to, is_restrictive: own.restrictive, condition, binding: None };
+        let condition = document.using.trim().to_owned();
+        let new = RowPolicy { to, is_restrictive: document.restrictive, condition, binding: None };
         let stored = self.stored.row_security.get(table).and_then(|all| all.policies.get(name));
         // An unchanged condition keeps the meaning that its names had.
         let kept = |new: &RowPolicy| {
@@ -234,21 +234,21 @@ impl Builder<'_> {
             present.insert(name);
         }
         for (table, columns) in &document.masks {
-            let own = address(table)?;
+            let table_address = address(table)?;
             let is_awaited = self.is_awaited(table)?;
             for column in columns {
-                let name = ColumnName::new((&own.0, &own.1), column);
+                let name = ColumnName::new((&table_address.0, &table_address.1), column);
                 if present.contains(&name) {
                     continue;
                 } else if is_awaited {
-                    if own.0 == "silver" {
+                    if table_address.0 == "silver" {
                         scope.catalog.require(lakewright_proto::Feature::Version2)?;
                     }
                     self.editor.rules.table_masks.insert(name);
                     continue;
                 }
-                about("the masks of", table, self.editor.table(&written(&own)))?;
-                let set = scope.set_mask(&mut self.editor.rules, &own, column, true);
+                about("the masks of", table, self.editor.table(&written(&table_address)))?;
+                let set = scope.set_mask(&mut self.editor.rules, &table_address, column, true);
                 about("the masks of", table, set)?;
             }
         }

@@ -50,9 +50,9 @@ fn protected_table(scope: &Scope, table: &str) -> Result<Option<Address>, Error>
 /// Returns the rules after binding the policies that an earlier release stored.
 async fn bound_rules(planner: &Planner) -> Result<AccessRules, Error> {
     let mut rules = planner.scope.stored_rules()?;
-    for (table, own) in &mut rules.row_security {
+    for (table, security) in &mut rules.row_security {
         let Some(table) = protected_table(&planner.scope, table)? else { continue };
-        for policy in own.policies.values_mut() {
+        for policy in security.policies.values_mut() {
             if let Some(PolicyBinding::Bound(names)) = &mut policy.binding {
                 names.is_strict = binding::nulls::is_strict(&policy.condition);
             } else if policy.binding.is_none() {
@@ -77,8 +77,8 @@ async fn policy_fault(
     let policy = policy.clone();
     let rules = caller.scope.stored_rules()?;
     let checked = caller.run_on_query_pool(Box::pin(async move {
-        let own = binding::relation_columns(&planner, &sql_name(&table)).await?;
-        binding::require_bound(&planner, &rules, &policy, &table.1, &own).await?;
+        let columns = binding::relation_columns(&planner, &sql_name(&table)).await?;
+        binding::require_bound(&planner, &rules, &policy, &table.1, &columns).await?;
         binding::plan_condition(&planner, &table, &policy.condition).await
     }));
     Ok(fault(checked.await)?.err())
@@ -89,8 +89,8 @@ pub(crate) fn review_policies(planner: &Planner) -> BoxFuture<'_, Result<PolicyR
     Box::pin(async move {
         let rules = bound_rules(planner).await?;
         let mut broken = Vec::new();
-        for (table, own) in &rules.row_security {
-            for (name, policy) in &own.policies {
+        for (table, security) in &rules.row_security {
+            for (name, policy) in &security.policies {
                 // Beside an unknown group that would only add rows, the other terms apply.
                 let group = unknown_groups(&rules, &policy.condition).pop();
                 let cause = match policy_fault(planner, table, policy).await? {
@@ -118,8 +118,8 @@ pub(crate) fn policies_broken_in<'a>(
         let rules = bound_rules(planner).await?;
         let mut broken = Vec::new();
         let is_kept = |name: &str| name.starts_with("silver.") && !changed.contains(base(name));
-        for (table, own) in &rules.row_security {
-            for (name, policy) in &own.policies {
+        for (table, security) in &rules.row_security {
+            for (name, policy) in &security.policies {
                 let reads = reads(policy);
                 if is_kept(table) && reads.iter().all(|read| is_kept(read)) {
                     continue;

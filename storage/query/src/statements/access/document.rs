@@ -169,8 +169,8 @@ pub(crate) fn describe(
     let mut document = AccessDocument::default();
     let mut objects = rules.relations();
     for (name, group) in &rules.groups {
-        let own = GroupDocument { members: names(&group.members), preset: group.preset.is_some() };
-        document.groups.insert(name.clone(), own);
+        let exported = GroupDocument { members: names(&group.members), preset: group.preset.is_some() };
+        document.groups.insert(name.clone(), exported);
     }
     for grant in &rules.grants {
         let overrides_default = matches!(&grant.on, Securable::Table(schema, _)
@@ -179,28 +179,28 @@ pub(crate) fn describe(
         let Some(to) = to.filter(|_| overrides_default || !grant.privileges.is_empty()) else {
             continue;
         };
-        let own = document.grants.entry(to).or_default();
+        let grants = document.grants.entry(to).or_default();
         let (place, name) = match &grant.on {
             Securable::Database => {
-                own.database.clone_from(&grant.privileges);
+                grants.database.clone_from(&grant.privileges);
                 continue;
             }
-            Securable::Schema(schema) => (&mut own.schemas, schema.clone()),
-            Securable::NewTables(schema) => (&mut own.other_tables, schema.clone()),
-            Securable::Table(schema, name) => (&mut own.tables, format!("{schema}.{name}")),
+            Securable::Schema(schema) => (&mut grants.schemas, schema.clone()),
+            Securable::NewTables(schema) => (&mut grants.other_tables, schema.clone()),
+            Securable::Table(schema, name) => (&mut grants.tables, format!("{schema}.{name}")),
         };
         objects.insert(name.clone());
         place.insert(name, grant.privileges.clone());
     }
-    for (table, own) in &rules.row_security {
-        let policies = own.policies.iter().map(|(name, policy)| {
+    for (table, security) in &rules.row_security {
+        let policies = security.policies.iter().map(|(name, policy)| {
             let to = names(&policy.to);
             let using = policy.condition.clone();
             (name.clone(), PolicyDocument { to, restrictive: policy.is_restrictive, using })
         });
-        let own = SecurityDocument { enabled: own.is_enabled, policies: policies.collect() };
-        if own.enabled || !own.policies.is_empty() {
-            document.policies.insert(table.clone(), own);
+        let exported = SecurityDocument { enabled: security.is_enabled, policies: policies.collect() };
+        if exported.enabled || !exported.policies.is_empty() {
+            document.policies.insert(table.clone(), exported);
         }
     }
     let silver = silver_masks(scope, rules)?.into_iter().map(|(name, _)| name);

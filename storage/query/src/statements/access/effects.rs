@@ -48,10 +48,10 @@ struct Limits {
 impl Limits {
     /// Returns the columns that the reader gets here, but not in `other`.
     fn beyond<'a>(&'a self, other: &'a Self) -> BTreeSet<&'a String> {
-        let is_dropped = |own: &String| other.columns.contains(own) && !self.columns.contains(own);
-        let unmasked = other.masked.keys().filter(|own| !is_dropped(own));
+        let is_dropped = |column: &String| other.columns.contains(column) && !self.columns.contains(column);
+        let unmasked = other.masked.keys().filter(|column| !is_dropped(column));
         let all = unmasked.chain(self.columns.difference(&other.columns));
-        all.filter(|own| !self.masked.contains_key(*own)).collect()
+        all.filter(|column| !self.masked.contains_key(*column)).collect()
     }
 }
 
@@ -91,16 +91,16 @@ type Surroundings = BTreeSet<String>;
 fn surroundings(rights: &Rights) -> Surroundings {
     let mut all =
         BTreeSet::from([format!("{:?} {:?}", rights.rules.masks, rights.rules.table_masks)]);
-    for (table, _) in rights.rules.row_security.iter().filter(|(_, own)| own.is_enabled) {
+    for (table, _) in rights.rules.row_security.iter().filter(|(_, security)| security.is_enabled) {
         let (schema, name) = table.split_once('.').unwrap_or_default();
-        let own = rights.policies(schema, name);
+        let policies = rights.policies(schema, name);
         // A condition can ask for the reader's groups.
-        let groups = own.is_some().then(|| Vec::from_iter(rights.groups()));
-        all.insert(format!("{table} {own:?} {groups:?}"));
+        let groups = policies.is_some().then(|| Vec::from_iter(rights.groups()));
+        all.insert(format!("{table} {policies:?} {groups:?}"));
     }
     for grant in rights.rules.grants.iter().filter(|grant| rights.grantees.contains(&grant.to)) {
         let lifting = [Privilege::Unmask, Privilege::BypassRls, Privilege::Raw];
-        for privilege in lifting.iter().filter(|own| grant.privileges.contains(own)) {
+        for privilege in lifting.iter().filter(|privilege| grant.privileges.contains(privilege)) {
             all.insert(format!("{:?} {privilege:?}", grant.on));
         }
     }
@@ -145,7 +145,7 @@ impl Comparison {
         Ok(Self {
             sides: vec![Side::new(planner)?],
             // Rules that are older than the stored ones would get their masks.
-            rules: rules.map(|own| Arc::new(AccessRules { revision: u64::MAX, ..own.clone() })),
+            rules: rules.map(|rules| Arc::new(AccessRules { revision: u64::MAX, ..rules.clone() })),
             known: BTreeMap::new(),
         })
     }
@@ -224,7 +224,7 @@ impl Comparison {
                 changes.entry((format!("{verb}{kind}"), String::new())).or_default().push(what);
             }
         };
-        note("", "raw data".to_owned(), rights.each_ref().map(|own| own.reads_raw()));
+        note("", "raw data".to_owned(), rights.each_ref().map(|rights| rights.reads_raw()));
         for layer in [Layer::Bronze, Layer::Silver, Layer::Gold, Layer::Platinum] {
             note(
                 " the files of",
@@ -233,11 +233,11 @@ impl Comparison {
             );
         }
         // Membership matters even without a grant, if a policy asks for it.
-        for group in rights.iter().flat_map(|own| own.groups()).collect::<BTreeSet<_>>() {
+        for group in rights.iter().flat_map(|rights| rights.groups()).collect::<BTreeSet<_>>() {
             let group_id = Grantee::Group(group.to_owned());
             if group_id != *reader {
-                let held = rights.each_ref().map(|own| own.grantees.contains(&group_id));
-                note(" membership of", group.to_owned(), held);
+                let is_member = rights.each_ref().map(|rights| rights.grantees.contains(&group_id));
+                note(" membership of", group.to_owned(), is_member);
             }
         }
         Ok(changes)
@@ -247,10 +247,10 @@ impl Comparison {
         let exists = self.sides[basis.side].relations.contains(&basis.address);
         if !exists || !basis.held.contains(&Privilege::Select) {
             return Ok(Reading::NotGranted);
-        } else if let Some(known) = self.known.get(&basis) {
-            return Ok(known.clone());
+        } else if let Some(cached) = self.known.get(&basis) {
+            return Ok(cached.clone());
         }
-        let found = match Box::pin(self.limits(rights, &basis)).await {
+        let reading = match Box::pin(self.limits(rights, &basis)).await {
             Ok(limits) => Reading::Rows(limits),
             Err(e) if e.code == ErrorCode::PermissionDenied => Reading::Refused(e.message),
             Err(e) if matches!(e.code, ErrorCode::InvalidArgument | ErrorCode::NotFound) => {
@@ -258,8 +258,8 @@ impl Comparison {
             }
             Err(e) => return Err(e),
         };
-        self.known.insert(basis, found.clone());
-        Ok(found)
+        self.known.insert(basis, reading.clone());
+        Ok(reading)
     }
 
     async fn limits(&self, rights: &Arc<Rights>, basis: &Basis) -> Result<Limits, Error> {
@@ -275,7 +275,7 @@ impl Comparison {
             Privilege::Load,
         ]);
         duties.retain(|duty| lacking(&basis.held, *duty).is_empty());
-        let mut found = TableAccess { table: format!("{schema}.{name}"), ..TableAccess::default() };
+        let mut access = TableAccess { table: format!("{schema}.{name}"), ..TableAccess::default() };
         let lists_columns = self.sides.len() > 1 && schema != METRICS;
         let mut columns = Vec::new();
         let is_exempt = basis.held.is_superset(&[Privilege::Unmask, Privilege::BypassRls].into());
@@ -286,23 +286,23 @@ impl Comparison {
             if let Some(e) = planned.as_ref().err().filter(|_| schema == METRICS) {
                 // The model's other metrics may be readable.
                 if e.code == ErrorCode::PermissionDenied {
-                    found.masked.insert("some metrics".to_owned(), e.message.clone());
+                    access.masked.insert("some metrics".to_owned(), e.message.clone());
                 }
                 planned = planner.plan(&format!("SELECT known_at FROM {from}")).await;
             }
             let planned = planned?;
-            applied::add_protections(&planner, &planned, &mut found)?;
+            applied::add_protections(&planner, &planned, &mut access)?;
             if lists_columns {
                 columns.extend(planned.plan().schema().fields().iter().map(|f| f.name().clone()));
             }
         }
         if basis.held.contains(&Privilege::Totals) {
-            found.masked.insert("the key".to_owned(), "TOTALS".to_owned());
+            access.masked.insert("the key".to_owned(), "TOTALS".to_owned());
         }
         // Raw data is reported once, not for each column.
-        found.masked.retain(|_, cause| cause.as_str() != masks::RAW);
+        access.masked.retain(|_, cause| cause.as_str() != masks::RAW);
         let columns = columns.into_iter().collect();
-        Ok(Limits { policies: found.policies, masked: found.masked, duties, columns })
+        Ok(Limits { policies: access.policies, masked: access.masked, duties, columns })
     }
 }
 

@@ -139,7 +139,7 @@ pub(super) fn available(scope: &Scope, name: &str) -> Result<BTreeSet<String>, E
     require_preset(name)?;
     let shares = SHARES.iter().filter(|share| share.presets.contains(&name));
     let shared = shares.flat_map(|share| {
-        share.relations.split_whitespace().map(move |own| format!("{}.{own}", share.schema))
+        share.relations.split_whitespace().map(move |relation| format!("{}.{relation}", share.schema))
     });
     Ok(&builtin_relations(scope)? & &shared.collect())
 }
@@ -148,7 +148,7 @@ pub(super) fn available(scope: &Scope, name: &str) -> Result<BTreeSet<String>, E
 fn memberships(rules: &AccessRules, choice: &PresetChoice) -> Result<Vec<String>, Error> {
     let name = &choice.name;
     require_preset(name)?;
-    if !choice.restores && rules.groups.get(name).is_some_and(|own| own.preset.is_none()) {
+    if !choice.restores && rules.groups.get(name).is_some_and(|group| group.preset.is_none()) {
         let message = format!("group {name} already exists without the preset").advise(
             "; to give the preset to all its members, run `{}`",
             [Step::RestorePreset.on(name)],
@@ -158,7 +158,7 @@ fn memberships(rules: &AccessRules, choice: &PresetChoice) -> Result<Vec<String>
     let mut missing: BTreeSet<&String> = choice.groups.iter().chain([name]).collect();
     missing.retain(|group| !rules.groups.contains_key(*group));
     let mut all = Vec::from_iter(
-        missing.iter().map(|own| format!("CREATE GROUP {}", quote::identifier(own))),
+        missing.iter().map(|group| format!("CREATE GROUP {}", quote::identifier(group))),
     );
     let members = choice.users.iter().chain(&choice.groups).filter(|member| *member != name);
     all.extend(members.map(|member| format!("GRANT {name} TO {}", quote::identifier(member))));
@@ -171,7 +171,7 @@ fn builtin_relations(scope: &Scope) -> Result<BTreeSet<String>, Error> {
     let builtin = scope.options.builtin;
     let mut all = BTreeSet::new();
     for pack in scope.packs()?.iter().filter(|pack| pack.has_builtin_name(builtin)) {
-        all.extend(pack.pack.entities().iter().map(|own| format!("silver.{}", own.table())));
+        all.extend(pack.pack.entities().iter().map(|entity| format!("silver.{}", entity.table())));
     }
     // Whoever keeps the books also enters their rates.
     if all.contains("silver.manual_entry") {
@@ -199,7 +199,7 @@ async fn earlier_readers(
     let mut new = old.clone();
     new.row_security.entry(table.to_owned()).or_default().is_enabled = true;
     // Under other policies, a member may read less than their group.
-    let only_users = old.row_security.values().any(|own| own.is_enabled);
+    let only_users = old.row_security.values().any(|security| security.is_enabled);
     let mut comparison = Comparison::new(planner, [old, &new])?;
     let mut covered = BTreeSet::<Grantee>::new();
     let mut names = Vec::new();
@@ -267,12 +267,12 @@ pub(crate) fn apply_preset<'a>(
             let is_withheld = only_reads && share.privileges == WITH_LOAD;
             let privileges = if is_withheld { IN_FULL } else { share.privileges };
             let mut new =
-                Vec::from_iter(relations.split_whitespace().map(|own| format!("{schema}.{own}")));
-            new.retain(|own| available.contains(own) && !granted.contains(own));
+                Vec::from_iter(relations.split_whitespace().map(|relation| format!("{schema}.{relation}")));
+            new.retain(|relation| available.contains(relation) && !granted.contains(relation));
             if new.is_empty() {
                 continue;
             }
-            if !granted.iter().any(|own| own.starts_with(schema)) {
+            if !granted.iter().any(|relation| relation.starts_with(schema)) {
                 statements.push(format!("GRANT USAGE ON SCHEMA {schema} TO {name}"));
             }
             statements.push(format!("GRANT {privileges} ON {} TO {name}", new.join(", ")));

@@ -58,11 +58,11 @@ fn grant_statement(scope: &Scope, grant: &Grant) -> Result<String, Error> {
 pub(crate) fn access_rules(scope: &Scope) -> Result<Vec<String>, Error> {
     let mut rules = scope.catalog.view().get::<TenantRules>(&scope.tenant)?.unwrap_or_default();
     let mut all = Vec::from_iter(rules.groups.keys().map(|g| format!("CREATE GROUP {}", name(g))));
-    for (group, own) in &rules.groups {
-        for member in &own.members {
+    for (group, definition) in &rules.groups {
+        for member in &definition.members {
             all.push(format!("GRANT {} TO {}", name(group), self::grantee(scope, member)?));
         }
-        for id in &own.provided {
+        for id in &definition.provided {
             let user = self::grantee(scope, &Grantee::User(*id))?;
             all.push(format!("-- The identity provider lists {user} in {}", name(group)));
         }
@@ -84,7 +84,7 @@ pub(crate) fn access_rules(scope: &Scope) -> Result<Vec<String>, Error> {
     let views = scope.saved_views()?;
     for mask in &rules.table_masks {
         let [schema, table, column] =
-            [&mask.schema, &mask.table, &mask.column].map(|own| name(own));
+            [&mask.schema, &mask.table, &mask.column].map(|part| name(part));
         all.push(match views.has_column(mask) {
             true => format!("ALTER TABLE {schema}.{table} ALTER COLUMN {column} SET MASK"),
             false if mask.schema == "silver" => {
@@ -93,12 +93,12 @@ pub(crate) fn access_rules(scope: &Scope) -> Result<Vec<String>, Error> {
             false => format!("-- Copies of the former column {schema}.{table}.{column} are masked"),
         });
     }
-    for (table, own) in &rules.row_security {
+    for (table, security) in &rules.row_security {
         let table = Vec::from_iter(table.splitn(2, '.').map(name)).join(".");
         all.extend(
-            own.is_enabled.then(|| format!("ALTER TABLE {table} ENABLE ROW LEVEL SECURITY")),
+            security.is_enabled.then(|| format!("ALTER TABLE {table} ENABLE ROW LEVEL SECURITY")),
         );
-        for (title, policy) in &own.policies {
+        for (title, policy) in &security.policies {
             let to: Result<Vec<_>, _> =
                 policy.to.iter().map(|to| self::grantee(scope, to)).collect();
             let title = name(title);
@@ -115,11 +115,11 @@ pub(crate) fn access_rules(scope: &Scope) -> Result<Vec<String>, Error> {
 
 /// Returns the grants of raw data and files that a user has.
 pub(crate) fn special_grants(scope: &Scope, rights: &Rights) -> Result<Vec<String>, Error> {
-    let own = rights.rules.grants.iter().filter(|grant| {
+    let grants = rights.rules.grants.iter().filter(|grant| {
         rights.grantees.contains(&grant.to)
-            && grant.privileges.iter().any(|own| matches!(own, Privilege::Raw | Privilege::Files))
+            && grant.privileges.iter().any(|privilege| matches!(privilege, Privilege::Raw | Privilege::Files))
     });
-    own.map(|grant| grant_statement(scope, grant)).collect()
+    grants.map(|grant| grant_statement(scope, grant)).collect()
 }
 
 /// Lists what the session can read, by planning a query of each relation. `with_others` adds the
@@ -131,7 +131,7 @@ pub(crate) fn table_access(
     Box::pin(async move {
         let mut all = Vec::new();
         for (schema, table) in change::addresses(&planner.scope)? {
-            let mut found =
+            let mut access =
                 TableAccess { table: format!("{schema}.{table}"), ..TableAccess::default() };
             if let Some(rights) =
                 planner.scope.access.rights.as_ref().filter(|_| !is_open(&schema, &table))
@@ -143,15 +143,15 @@ pub(crate) fn table_access(
                 for to in &rights.grantees {
                     let grant = rights.rules.grant(to, &on).filter(|g| !g.privileges.is_empty());
                     if let (Some(grant), Grantee::User(_)) = (grant, to) {
-                        found.own.extend(grant.privileges.iter().map(|own| keywords(&[*own])));
+                        access.own.extend(grant.privileges.iter().map(|privilege| keywords(&[*privilege])));
                     }
-                    found
+                    access
                         .grants
                         .extend(grant.map(|g| grant_statement(&planner.scope, g)).transpose()?);
                 }
-                if found.grants.is_empty() {
-                    found.refusal = Some("not granted".to_owned());
-                    all.extend(with_others.then_some(found));
+                if access.grants.is_empty() {
+                    access.refusal = Some("not granted".to_owned());
+                    all.extend(with_others.then_some(access));
                     continue;
                 }
                 let sql = format!(
@@ -162,23 +162,23 @@ pub(crate) fn table_access(
                 let mut planned = planner.plan(&sql).await;
                 if let Some(e) = planned.as_ref().err().filter(|_| schema == "metrics") {
                     // The model's other metrics may be readable.
-                    found.masked.insert("some metrics".to_owned(), e.message.clone());
+                    access.masked.insert("some metrics".to_owned(), e.message.clone());
                     planned = planner.plan(&sql.replacen('*', "known_at", 1)).await;
                 }
                 match planned {
-                    Ok(planned) => applied::add_protections(planner, &planned, &mut found)?,
+                    Ok(planned) => applied::add_protections(planner, &planned, &mut access)?,
                     Err(e)
                         if matches!(
                             e.code,
                             ErrorCode::PermissionDenied | ErrorCode::InvalidArgument
                         ) =>
                     {
-                        found.refusal = Some(e.message)
+                        access.refusal = Some(e.message)
                     }
                     Err(e) => return Err(e),
                 }
             }
-            all.push(found);
+            all.push(access);
         }
         Ok(all)
     })
@@ -197,9 +197,9 @@ pub(crate) async fn add_limits(
     let mut stored = BTreeMap::new();
     guarded::visit_guarded(planner, planned, &mut |table, _| {
         let masked = table.protection.masked.keys().filter(|_| !columns.is_empty());
-        let withheld = table.protection.withheld.iter().map(|own| (own, Role::Transformation));
-        for (own, role) in withheld.chain(masked.map(|own| (own, Role::Aggregation))) {
-            stored.insert((table.name.clone(), own.clone()), role);
+        let withheld = table.protection.withheld.iter().map(|column| (column, Role::Transformation));
+        for (column, role) in withheld.chain(masked.map(|column| (column, Role::Aggregation))) {
+            stored.insert((table.name.clone(), column.clone()), role);
         }
     })?;
     if stored.is_empty() {

@@ -105,7 +105,7 @@ impl AccessStatement {
             }
             let start = t.mark();
             let (step, tag) = match step(t)? {
-                Some(found) => found,
+                Some(parsed) => parsed,
                 None if all.is_empty() => return Ok(None),
                 None => return Err(t.expected("a statement that changes access")),
             };
@@ -241,11 +241,11 @@ fn grant(
     };
     t.require(preposition)?;
     let privilege = |name: &String| {
-        let found = PRIVILEGES.iter().find(|(word, _)| word.eq_ignore_ascii_case(name));
-        found.map(|(_, privilege)| *privilege).ok_or_else(|| {
-            let known = PRIVILEGES.map(|(word, _)| word).join(", ");
+        let entry = PRIVILEGES.iter().find(|(word, _)| word.eq_ignore_ascii_case(name));
+        entry.map(|(_, privilege)| *privilege).ok_or_else(|| {
+            let supported = PRIVILEGES.map(|(word, _)| word).join(", ");
             invalid(format!(
-                "unrecognized privilege: {name} is not supported; the privileges are {known}"
+                "unrecognized privilege: {name} is not supported; the privileges are {supported}"
             ))
         })
     };
@@ -306,6 +306,6 @@ fn policy(t: &mut Syntax<'_, '_>, tag: &str) -> Result<Step, Error> {
 }
 
 pub(super) fn keywords(privileges: &[Privilege]) -> String {
-    let own = PRIVILEGES.iter().filter(|(_, privilege)| privileges.contains(privilege));
-    Vec::from_iter(own.map(|(word, _)| *word)).join(", ")
+    let entries = PRIVILEGES.iter().filter(|(_, privilege)| privileges.contains(privilege));
+    Vec::from_iter(entries.map(|(word, _)| *word)).join(", ")
 }

@@ -72,8 +72,8 @@ fn silver_columns(
     let Some(pack) = scope.marking_pack(table)? else { return Ok(None) };
     let Some(entity) = masks::entity(&pack, table) else { return Ok(None) };
     let nobody = Rights { rules: Arc::clone(rules), grantees: BTreeSet::new() };
-    let held = Privileges::from([Privilege::BypassRls]);
-    let mut masks = Masks::new(scope, &nobody, &held);
+    let privileges = Privileges::from([Privilege::BypassRls]);
+    let mut masks = Masks::new(scope, &nobody, &privileges);
     let mut columns = Vec::new();
     for field in entity.fields().iter().filter(|field| field.name == field.display_name()) {
         columns.push(ColumnRules {

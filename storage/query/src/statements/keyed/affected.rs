@@ -78,7 +78,7 @@ pub(super) struct Linked {
 pub(super) struct Unproved(pub &'static str);
 
 /// The steps whose results together are the affected keys.
-type Found = Result<Vec<usize>, Unproved>;
+type StepPositions = Result<Vec<usize>, Unproved>;
 
 pub(super) const ALL_ROWS: Unproved = Unproved("a changed row can affect all keys");
 const RECURSION: Unproved = Unproved("a recursive query does not return the key unchanged");
@@ -109,8 +109,8 @@ pub(super) fn is_kept_by(query: &RecursiveQuery, at: usize) -> bool {
     let mut derivation = Derivation { links: 0, ..Derivation::new(&changed) };
     let Some(key) = Key::of(term, Vec::from_iter(column(term.schema(), at))) else { return false };
     let is_same = |step: &Step| {
-        let own = step.key.exprs[0].try_as_col();
-        own.is_some_and(|own| own.name == *query.static_term.schema().field(at).name())
+        let key_column = step.key.exprs[0].try_as_col();
+        key_column.is_some_and(|column| column.name == *query.static_term.schema().field(at).name())
     };
     derivation.keys(term, &key).is_ok() && derivation.steps.iter().all(is_same)
 }
@@ -126,37 +126,37 @@ impl<'a> Derivation<'a> {
         let steps = self.steps.len();
         let links = self.links;
         self.links = if with_links { links } else { 0 };
-        let found = self.keys(plan, &key);
+        let affected = self.keys(plan, &key);
         self.steps.truncate(steps);
         self.links = links;
-        found.is_ok()
+        affected.is_ok()
     }
 
     /// Adds the steps that find the affected values of a key in a node's output.
-    pub fn keys(&mut self, plan: &LogicalPlan, key: &Key) -> Found {
+    pub fn keys(&mut self, plan: &LogicalPlan, key: &Key) -> StepPositions {
         if !self.has_changed(plan) {
             return Ok(Vec::new());
         }
         match self.through(plan, key) {
-            Some(found) => found,
+            Some(affected) => affected,
             None => self.widen(plan, key),
         }
     }
 
     fn has_changed(&mut self, plan: &LogicalPlan) -> bool {
         let address = std::ptr::from_ref(plan).addr();
-        if let Some(known) = self.is_changed.get(&address) {
-            return *known;
+        if let Some(cached) = self.is_changed.get(&address) {
+            return *cached;
         }
-        let found = match plan {
+        let is_changed = match plan {
             LogicalPlan::TableScan(scan) => (self.changed)(scan).is_some(),
             _ => {
                 plan.inputs().into_iter().any(|input| self.has_changed(input))
                     || self.has_changed_subquery(plan)
             }
         };
-        self.is_changed.insert(address, found);
-        found
+        self.is_changed.insert(address, is_changed);
+        is_changed
     }
 
     fn has_changed_subquery(&mut self, plan: &LogicalPlan) -> bool {
@@ -165,9 +165,9 @@ impl<'a> Derivation<'a> {
 
     fn add(&mut self, key: &Key, rows: Rows) -> Vec<usize> {
         let step = Step { key: key.clone(), rows };
-        let known = self.steps.iter().position(|known| *known == step);
-        let at = known.unwrap_or(self.steps.len());
-        self.steps.extend(known.is_none().then_some(step));
+        let position = self.steps.iter().position(|listed| *listed == step);
+        let at = position.unwrap_or(self.steps.len());
+        self.steps.extend(position.is_none().then_some(step));
         vec![at]
     }
 
@@ -178,15 +178,15 @@ impl<'a> Derivation<'a> {
     }
 
     /// Derives keys in a part of the plan that cannot run alone.
-    fn without_links(&mut self, derive: impl FnOnce(&mut Self) -> Found) -> Found {
+    fn without_links(&mut self, derive: impl FnOnce(&mut Self) -> StepPositions) -> StepPositions {
         let links = std::mem::take(&mut self.links);
-        let found = derive(self);
+        let derived = derive(self);
         self.links = links;
-        found
+        derived
     }
 
     /// Returns `None` if the node computes the key from several rows or inputs.
-    fn through(&mut self, plan: &LogicalPlan, key: &Key) -> Option<Found> {
+    fn through(&mut self, plan: &LogicalPlan, key: &Key) -> Option<StepPositions> {
         match plan {
             LogicalPlan::TableScan(scan) => Some(self.scan(scan, key)),
             LogicalPlan::Union(_) => {
@@ -198,7 +198,7 @@ impl<'a> Derivation<'a> {
                     at.is_some_and(|at| is_kept_by(query, at))
                 };
                 Some(match key.exprs.iter().all(is_kept) {
-                    true => self.without_links(|own| own.union(plan, key)),
+                    true => self.without_links(|derivation| derivation.union(plan, key)),
                     false => Err(RECURSION),
                 })
             }
@@ -211,7 +211,7 @@ impl<'a> Derivation<'a> {
         }
     }
 
-    fn scan(&mut self, scan: &TableScan, key: &Key) -> Found {
+    fn scan(&mut self, scan: &TableScan, key: &Key) -> StepPositions {
         let Some(changed) = (self.changed)(scan) else { return Ok(Vec::new()) };
         let mut columns = key.exprs.iter().flat_map(Expr::column_refs);
         match columns
@@ -222,45 +222,45 @@ impl<'a> Derivation<'a> {
         }
     }
 
-    fn union(&mut self, plan: &LogicalPlan, key: &Key) -> Found {
-        let mut found = Vec::new();
+    fn union(&mut self, plan: &LogicalPlan, key: &Key) -> StepPositions {
+        let mut affected = Vec::new();
         for input in plan.inputs() {
-            let own = key.rewritten(|part| {
+            let input_key = key.rewritten(|part| {
                 rename(part, plan.schema(), input.schema()).filter(|_| has_one_type(plan, part))
             });
-            let own = own.ok_or(Unproved("the key has different types in a UNION"))?;
-            found.extend(self.keys(input, &own)?);
+            let input_key = input_key.ok_or(Unproved("the key has different types in a UNION"))?;
+            affected.extend(self.keys(input, &input_key)?);
         }
-        Ok(found)
+        Ok(affected)
     }
 
     /// `key` is over the node's input.
-    fn unary(&mut self, plan: &LogicalPlan, key: &Key) -> Found {
+    fn unary(&mut self, plan: &LogicalPlan, key: &Key) -> StepPositions {
         let input = plan.inputs().pop().ok_or(ALL_ROWS)?;
-        let mut found = self.input_rows(plan, input, key)?;
+        let mut affected = self.input_rows(plan, input, key)?;
         if !key.exprs.iter().all(|part| keeps_apart(plan, part)) {
             let link = Key::of(input, partition(plan)).ok_or(ALL_ROWS)?;
             self.spend_link()?;
             let from = self.input_rows(plan, input, &link)?;
-            found.extend(self.linked(input, key, (link, from), Vec::new()));
+            affected.extend(self.linked(input, key, (link, from), Vec::new()));
         }
-        Ok(found)
+        Ok(affected)
     }
 
     /// Finds the keys of the input rows that changed, or for which a subquery's result may have.
-    fn input_rows(&mut self, plan: &LogicalPlan, input: &LogicalPlan, key: &Key) -> Found {
-        let mut found = self.keys(input, key)?;
+    fn input_rows(&mut self, plan: &LogicalPlan, input: &LogicalPlan, key: &Key) -> StepPositions {
+        let mut affected = self.keys(input, key)?;
         for subquery in subqueries(plan) {
             let inner = subquery.subquery.as_ref();
-            found.extend(match listed(plan, &subquery) {
+            affected.extend(match listed(plan, &subquery) {
                 Some(equality) => self.matched((input, key), inner, &[equality], true)?,
                 None => self.correlated((input, key), inner)?,
             });
         }
-        Ok(found)
+        Ok(affected)
     }
 
-    fn correlated(&mut self, outer: (&LogicalPlan, &Key), plan: &LogicalPlan) -> Found {
+    fn correlated(&mut self, outer: (&LogicalPlan, &Key), plan: &LogicalPlan) -> StepPositions {
         if !self.has_changed(plan) {
             return Ok(Vec::new());
         }
@@ -275,11 +275,11 @@ impl<'a> Derivation<'a> {
         if is_opaque || plan.inputs().is_empty() || self.has_changed_subquery(plan) {
             return Err(ALL_ROWS);
         }
-        let mut found = Vec::new();
+        let mut affected = Vec::new();
         for input in plan.inputs() {
-            found.extend(self.correlated(outer, input)?);
+            affected.extend(self.correlated(outer, input)?);
         }
-        Ok(found)
+        Ok(affected)
     }
 
     /// Finds the keys of the outer rows that match a changed row of `inner`. The caller adds the
@@ -290,13 +290,13 @@ impl<'a> Derivation<'a> {
         inner: &LogicalPlan,
         equalities: &[Equality],
         runs_alone: bool,
-    ) -> Found {
+    ) -> StepPositions {
         if !self.has_changed(inner) {
             return Ok(Vec::new());
         }
-        let of_inner = |own: &mut Self, key: &Key| match runs_alone {
-            true => own.keys(inner, key),
-            false => own.without_links(|own| own.keys(inner, key)),
+        let of_inner = |derivation: &mut Self, key: &Key| match runs_alone {
+            true => derivation.keys(inner, key),
+            false => derivation.without_links(|derivation| derivation.keys(inner, key)),
         };
         if let Some(key) = key.rewritten(|part| translate(outer, part, equalities)) {
             return of_inner(self, &key);
@@ -319,7 +319,7 @@ impl<'a> Derivation<'a> {
         self.add(key, Rows::Linked(Box::new(linked)))
     }
 
-    fn join(&mut self, join: &Join, key: &Key) -> Option<Found> {
+    fn join(&mut self, join: &Join, key: &Key) -> Option<StepPositions> {
         let inputs = [join.left.as_ref(), join.right.as_ref()];
         let keys = [0, 1].map(|side| key.rewritten(|part| in_inputs(join, part)[side].take()));
         let subquery = lateral(&join.right);
@@ -335,7 +335,7 @@ impl<'a> Derivation<'a> {
     }
 
     /// Reads the key from a node's own output, before and after the change.
-    fn widen(&mut self, plan: &LogicalPlan, key: &Key) -> Found {
+    fn widen(&mut self, plan: &LogicalPlan, key: &Key) -> StepPositions {
         self.spend_link().map_err(|_| ALL_ROWS)?;
         let mut link = natural_link(plan);
         let others: Vec<Expr> = match link.is_empty() {

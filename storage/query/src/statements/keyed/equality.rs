@@ -50,11 +50,11 @@ impl Equality {
         let is_char = |(plan, expr): (&LogicalPlan, &Expr)| {
             matches!(declared::of_value(expr, &[plan]), Some(SqlType::Char(_)))
         };
-        let (from_type, own) = typed(from)?;
+        let (from_type, from_expr) = typed(from)?;
         let (to_type, other) = typed(to)?;
         let is_exact = are_interchangeable(&from_type, &to_type)
             && (!is_text(&from_type) || is_char(from) == is_char(to));
-        is_exact.then_some(Self { from: own, to: other, rejects_null })
+        is_exact.then_some(Self { from: from_expr, to: other, rejects_null })
     }
 
     /// Combines the equalities from `plan` whose operands can be keys.
@@ -77,17 +77,17 @@ impl Equality {
 
 /// Returns the operands of a condition's equalities in both orders, and whether nulls are rejected.
 fn operands(condition: &Expr) -> Vec<(&Expr, &Expr, bool)> {
-    let mut found = Vec::new();
+    let mut pairs = Vec::new();
     for part in split_conjunction(condition) {
         let Expr::BinaryExpr(BinaryExpr { left, op, right }) = part else { continue };
         if matches!(op, Operator::Eq | Operator::IsNotDistinctFrom) {
             let left = &**left;
             let right = &**right;
             let rejects_null = *op == Operator::Eq;
-            found.extend([(left, right, rejects_null), (right, left, rejects_null)]);
+            pairs.extend([(left, right, rejects_null), (right, left, rejects_null)]);
         }
     }
-    found
+    pairs
 }
 
 fn across(join: &Join, (left, right, rejects_null): (&Expr, &Expr, bool)) -> Option<Equality> {
@@ -103,7 +103,7 @@ fn of_join(join: &Join) -> Vec<Equality> {
 
 /// Returns the equalities from one input of a join to the other.
 pub(super) fn from_side(join: &Join, side: usize) -> Vec<Equality> {
-    of_join(join).into_iter().map(|own| if side == 0 { own } else { own.reversed() }).collect()
+    of_join(join).into_iter().map(|equality| if side == 0 { equality } else { equality.reversed() }).collect()
 }
 
 /// Returns the values by which a join matches rows, over its output.
@@ -194,11 +194,11 @@ fn equal(plan: &LogicalPlan, a: &Expr, b: &Expr, or_null: bool) -> bool {
 /// Rewrites an expression over `plan` as one that has the same value in matching rows.
 pub(super) fn translate(plan: &LogicalPlan, expr: &Expr, equalities: &[Equality]) -> Option<Expr> {
     replace(expr, &|part| {
-        let found = equalities.iter().find(|e| e.from == *part);
+        let direct = equalities.iter().find(|e| e.from == *part);
         let indirect = || equalities.iter().find(|e| equal(plan, part, &e.from, e.rejects_null));
-        let found = found.or_else(indirect)?;
+        let equality = direct.or_else(indirect)?;
         ignores_conversion(expr, part, &part.get_type(plan.schema()).ok()?)
-            .then(|| found.to.clone())
+            .then(|| equality.to.clone())
     })
 }
 
@@ -237,8 +237,8 @@ fn coalesced(join: &Join, expr: &Expr) -> Option<[Expr; 2]> {
     let has_both_sides = matches!(join.join_type, Inner | Left | Right | Full);
     let columns = coalesced_columns(expr).filter(|_| has_both_sides)?;
     let side = |of: fn(&Join, &Expr) -> Option<Expr>| {
-        let mut own: Vec<Expr> = columns.iter().filter_map(|c| of(join, c)).collect();
-        if own.len() > 1 { Some(coalesce(own)) } else { own.pop() }
+        let mut equivalents: Vec<Expr> = columns.iter().filter_map(|c| of(join, c)).collect();
+        if equivalents.len() > 1 { Some(coalesce(equivalents)) } else { equivalents.pop() }
     };
     let left = side(on_left)?;
     let right = side(on_right)?;

@@ -75,14 +75,14 @@ impl KeySet {
         if parts.len() == self.types.len() {
             return Ok(Arc::clone(self));
         }
-        let mut known = self.projections.lock();
-        if let Some(set) = known.get(parts) {
+        let mut projections = self.projections.lock();
+        if let Some(set) = projections.get(parts) {
             return Ok(Arc::clone(set));
         }
         let mut set = Self::new(parts.iter().map(|at| self.types[*at].clone()).collect())?;
         let columns = self.columns()?;
         set.insert(&Vec::from_iter(parts.iter().map(|at| Arc::clone(&columns[*at]))), &[])?;
-        Ok(Arc::clone(known.entry(parts.to_vec()).or_insert(Arc::new(set))))
+        Ok(Arc::clone(projections.entry(parts.to_vec()).or_insert(Arc::new(set))))
     }
 
     /// Returns the least and greatest value of the first part, unless there are none or one is null.
@@ -151,12 +151,12 @@ impl KeySet {
     /// Returns whether each row's key is in the set.
     pub fn contains(&self, columns: &[ArrayRef]) -> Result<BooleanArray, ArrowError> {
         let rows = self.rows(columns)?;
-        let found = BooleanBuffer::collect_bool(rows.num_rows(), |row| {
+        let is_member = BooleanBuffer::collect_bool(rows.num_rows(), |row| {
             let key = rows.row(row).data();
             let (word, bit) = hint(key);
             self.hints[word] & bit != 0 && self.keys.contains(key)
         });
-        Ok(BooleanArray::new(found, None))
+        Ok(BooleanArray::new(is_member, None))
     }
 
     /// Returns a predicate on `key`. Unlike an IN list, its planning time is independent of the
@@ -226,7 +226,7 @@ impl ScalarUDFImpl for HasKey {
 
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
         let columns = args.args.iter().map(|arg| arg.to_array(args.number_rows));
-        let found = self.keys.contains(&columns.collect::<DfResult<Vec<_>>>()?)?;
-        Ok(ColumnarValue::Array(Arc::new(found)))
+        let is_member = self.keys.contains(&columns.collect::<DfResult<Vec<_>>>()?)?;
+        Ok(ColumnarValue::Array(Arc::new(is_member)))
     }
 }

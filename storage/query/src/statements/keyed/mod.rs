@@ -103,7 +103,7 @@ pub struct DerivedKey {
     pub columns: Vec<String>,
     key: Opaque<Key>,
     steps: Opaque<Vec<Step>>,
-    found: Vec<usize>,
+    result_steps: Vec<usize>,
 }
 
 fn failed(e: impl Into<DataFusionError>) -> Error {
@@ -215,10 +215,10 @@ impl KeyedQuery {
         let mut columns = Vec::new();
         let mut key = Key { exprs: Vec::new(), types: Vec::new() };
         for name in names {
-            let own = plan.schema().iter().find(|(_, field)| field.name() == name);
-            let Some((own, stored)) = own.zip(stored.field_with_name(name).ok()) else { continue };
-            let part = Expr::from(own);
-            let of = own.1.data_type();
+            let output = plan.schema().iter().find(|(_, field)| field.name() == name);
+            let Some((output, stored)) = output.zip(stored.field_with_name(name).ok()) else { continue };
+            let part = Expr::from(output);
+            let of = output.1.data_type();
             let stored = stored.data_type();
             let is_usable = match choice {
                 Choice::All => are_interchangeable(of, of),
@@ -237,12 +237,12 @@ impl KeyedQuery {
         if columns.is_empty() || choice == Choice::All && columns != names {
             return Err(affected::ALL_ROWS.0);
         }
-        let found = derivation.keys(plan, &key).map_err(|Unproved(why)| why)?;
+        let result_steps = derivation.keys(plan, &key).map_err(|Unproved(why)| why)?;
         Ok(DerivedKey {
             columns,
             key: Opaque::new(key),
             steps: Opaque::new(derivation.steps),
-            found,
+            result_steps,
         })
     }
 

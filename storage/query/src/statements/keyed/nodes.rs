@@ -20,15 +20,15 @@ pub(super) fn each(key: &[Expr], rewrite: impl Fn(&Expr) -> Option<Expr>) -> Opt
 
 /// Returns the subqueries in a node's expressions.
 pub(super) fn subqueries(plan: &LogicalPlan) -> Vec<Subquery> {
-    let mut found = Vec::new();
+    let mut subqueries = Vec::new();
     // The visitor cannot fail.
     let _ = plan.apply_subqueries(|node| {
         if let LogicalPlan::Subquery(subquery) = node {
-            found.push(subquery.clone());
+            subqueries.push(subquery.clone());
         }
         Ok(TreeNodeRecursion::Continue)
     });
-    found
+    subqueries
 }
 
 /// Returns the query of a join's right input if that can read the left one.
@@ -133,16 +133,16 @@ pub(super) fn listed(node: &LogicalPlan, wanted: &Subquery) -> Option<Equality> 
 fn branch_types(plan: &LogicalPlan, expr: &Expr) -> Vec<DataType> {
     let mut types = Vec::new();
     for input in plan.inputs() {
-        let own = match plan {
+        let input_expr = match plan {
             LogicalPlan::Union(_) | LogicalPlan::RecursiveQuery(_) => {
                 rename(expr, plan.schema(), input.schema())
             }
             _ => below(plan, expr),
         };
-        let Some(own) = own else { continue };
-        match own.get_type(input.schema()) {
-            Ok(DataType::Null) => types.extend(branch_types(input, &own)),
-            found => types.extend(found.ok()),
+        let Some(input_expr) = input_expr else { continue };
+        match input_expr.get_type(input.schema()) {
+            Ok(DataType::Null) => types.extend(branch_types(input, &input_expr)),
+            data_type => types.extend(data_type.ok()),
         }
     }
     types

@@ -43,9 +43,9 @@ impl Arguments {
             } else if function.downcast_ref::<Hint>().is_none() {
                 return Ok(None);
             }
-            let known = functions.iter().position(|other| *other == call.func);
-            let position = known.unwrap_or(functions.len());
-            if known.is_none() {
+            let registered = functions.iter().position(|other| *other == call.func);
+            let position = registered.unwrap_or(functions.len());
+            if registered.is_none() {
                 functions.push(Arc::clone(&call.func));
             }
             let parameter = Parameter { position, signature: call.func.signature().clone() };
@@ -73,12 +73,12 @@ impl Arguments {
 
 fn has_call(node: &LogicalPlan) -> DfResult<bool> {
     let is_call = |expr: &Expr| matches!(expr, Expr::ScalarFunction(f) if f.name() == HAS_KEY);
-    let mut found = false;
+    let mut has_call = false;
     node.apply_expressions(|expr| {
-        found |= expr.exists(|part| Ok(is_call(part)))?;
+        has_call |= expr.exists(|part| Ok(is_call(part)))?;
         Ok(TreeNodeRecursion::Continue)
     })?;
-    Ok(found)
+    Ok(has_call)
 }
 
 fn replace_calls(plan: LogicalPlan, replace: Replace<'_>) -> DfResult<LogicalPlan> {

@@ -122,17 +122,17 @@ impl Reads {
         );
         // The right input comes first, because a LATERAL one reads columns of the left.
         for (side, input) in plan.inputs().into_iter().enumerate().rev() {
-            let mut own = if uses_whole_rows { all_columns(input) } else { BTreeSet::new() };
-            own.extend(passed.iter().filter_map(|source| match source {
+            let mut needed = if uses_whole_rows { all_columns(input) } else { BTreeSet::new() };
+            needed.extend(passed.iter().filter_map(|source| match source {
                 Source::Input(of, at) if *of == side => Some(*at),
                 Source::Unnested(at) => Some(*at),
                 _ => None,
             }));
-            own.extend(named.iter().chain(&self.outer).flat_map(|c| meanings(input.schema(), c)));
+            needed.extend(named.iter().chain(&self.outer).flat_map(|c| meanings(input.schema(), c)));
             if let LogicalPlan::Unnest(node) = plan {
-                own.extend(node.list_type_columns.iter().map(|(at, _)| *at));
+                needed.extend(node.list_type_columns.iter().map(|(at, _)| *at));
             }
-            self.visit(input, own, depth + 1)?;
+            self.visit(input, needed, depth + 1)?;
         }
         Ok(())
     }
@@ -175,9 +175,9 @@ impl Reads {
             }
             return Ok(());
         };
-        let known = self.tables.iter().position(|table| table.name == name);
-        let at = known.unwrap_or(self.tables.len());
-        self.tables.extend(known.is_none().then(|| Read { name, provider, used: BTreeSet::new() }));
+        let position = self.tables.iter().position(|table| table.name == name);
+        let at = position.unwrap_or(self.tables.len());
+        self.tables.extend(position.is_none().then(|| Read { name, provider, used: BTreeSet::new() }));
         let fields = needed.iter().filter_map(|at| scan.projected_schema.fields().get(*at));
         let filtered = scan.filters.iter().flat_map(Expr::column_refs).map(|c| c.name.clone());
         self.tables[at].used.extend(fields.map(|field| field.name().clone()).chain(filtered));

@@ -152,7 +152,7 @@ impl<'a> Restriction<'a> {
                     is_kept_by(query, at).then(|| part.clone())
                 })?;
                 match kept {
-                    Some(kept) => self.without_probes(|own| own.union(plan, &kept)),
+                    Some(kept) => self.without_probes(|restriction| restriction.union(plan, &kept)),
                     None => all_rows(plan),
                 }
             }
@@ -202,8 +202,8 @@ impl<'a> Restriction<'a> {
         let schema = Arc::clone(plan.schema());
         let mut rows = 0.0;
         for input in inputs_mut(plan) {
-            let own = keys.through(|part| rename(part, &schema, input.schema()))?;
-            rows += self.visit(input, own.as_ref())?;
+            let input_keys = keys.through(|part| rename(part, &schema, input.schema()))?;
+            rows += self.visit(input, input_keys.as_ref())?;
         }
         Ok(rows)
     }
@@ -256,8 +256,8 @@ impl<'a> Restriction<'a> {
         }
         let of_side = |side: usize| {
             keys.through(|part| {
-                let own = || on_side(join, side, part).filter(|_| required == Some(side));
-                in_inputs(join, part)[side].take().or_else(own)
+                let equivalent = || on_side(join, side, part).filter(|_| required == Some(side));
+                in_inputs(join, part)[side].take().or_else(equivalent)
             })
         };
         let mut sides = [of_side(0)?, of_side(1)?];
@@ -308,13 +308,13 @@ impl<'a> Restriction<'a> {
         };
         let visited = node.clone().map_subqueries(|mut subquery| {
             let equality = match &subquery {
-                LogicalPlan::Subquery(own) => listed(node, own),
+                LogicalPlan::Subquery(inner) => listed(node, inner),
                 _ => None,
             };
             rows += match equality.map(|equality| [equality]) {
                 Some(equalities) => {
-                    let own = keys.through(|part| translate(input, part, &equalities))?;
-                    self.visit(&mut subquery, own.as_ref())?
+                    let inner_keys = keys.through(|part| translate(input, part, &equalities))?;
+                    self.visit(&mut subquery, inner_keys.as_ref())?
                 }
                 None => self.subquery(&mut subquery, (input, keys))?,
             };
@@ -331,7 +331,7 @@ impl<'a> Restriction<'a> {
                 self.subquery(Arc::make_mut(&mut node.input), outer)
             }
             LogicalPlan::Subquery(node) => {
-                self.without_probes(|own| own.correlated(Arc::make_mut(&mut node.subquery), outer))
+                self.without_probes(|restriction| restriction.correlated(Arc::make_mut(&mut node.subquery), outer))
             }
             _ => all_rows(plan),
         }

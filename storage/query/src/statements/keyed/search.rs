@@ -99,16 +99,16 @@ impl<'a> Search<'a> {
     pub async fn affected(&mut self, key: &DerivedKey) -> Result<Arc<KeySet>, Error> {
         let mut results = Vec::new();
         for at in 0..key.steps.len() {
-            let mut found = KeySet::new(key.steps[at].key.types.clone()).map_err(failed)?;
+            let mut step_keys = KeySet::new(key.steps[at].key.types.clone()).map_err(failed)?;
             if linked(&key.steps[at]).is_some() {
-                self.follow(&key.steps, &results, &mut found).await?;
-            } else if let Some(query) = self.of_changed(&key.steps[at], &mut found)? {
-                self.collect(query, &[], &mut found).await?;
+                self.follow(&key.steps, &results, &mut step_keys).await?;
+            } else if let Some(query) = self.of_changed(&key.steps[at], &mut step_keys)? {
+                self.collect(query, &[], &mut step_keys).await?;
             }
-            check_size(&found)?;
-            results.push(found);
+            check_size(&step_keys)?;
+            results.push(step_keys);
         }
-        let all = KeySet::union(&key.key.types, key.found.iter().map(|at| &results[*at]), &[]);
+        let all = KeySet::union(&key.key.types, key.result_steps.iter().map(|at| &results[*at]), &[]);
         let all = all.map_err(failed)?;
         check_size(&all)?;
         Ok(Arc::new(all))
@@ -140,11 +140,11 @@ impl<'a> Search<'a> {
     }
 
     /// Adds the keys of a table's changed rows, or returns the query that computes them.
-    fn of_changed(&self, step: &Step, found: &mut KeySet) -> Result<Option<Planned>, Error> {
+    fn of_changed(&self, step: &Step, step_keys: &mut KeySet) -> Result<Option<Planned>, Error> {
         let Rows::Changed(at, name) = &step.rows else { return Ok(None) };
         for rows in &self.changed[*at].rows {
             match plain_columns(&step.key.exprs, rows) {
-                Some(columns) => found.insert(&columns, &[]).map_err(failed)?,
+                Some(columns) => step_keys.insert(&columns, &[]).map_err(failed)?,
                 None => {
                     let plan = self.computed(&self.changed[*at], name, &step.key.exprs);
                     return Ok(Some(self.query.planned.with_plan(plan.map_err(failed)?)));
@@ -177,14 +177,14 @@ impl<'a> Search<'a> {
         &mut self,
         steps: &Opaque<Vec<Step>>,
         results: &[KeySet],
-        found: &mut KeySet,
+        step_keys: &mut KeySet,
     ) -> Result<(), Error> {
         let at = results.len();
         let (set, has_earlier) = {
-            let Some(own) = linked(&steps[at]) else { return Ok(()) };
-            let from = own.from.iter().map(|at| &results[*at]);
-            let set = KeySet::union(&own.link.types, from, &own.required).map_err(failed)?;
-            (Arc::new(set), own.has_earlier)
+            let Some(linked_rows) = linked(&steps[at]) else { return Ok(()) };
+            let from = linked_rows.from.iter().map(|at| &results[*at]);
+            let set = KeySet::union(&linked_rows.link.types, from, &linked_rows.required).map_err(failed)?;
+            (Arc::new(set), linked_rows.has_earlier)
         };
         if set.count() == 0 {
             return Ok(());
@@ -195,11 +195,11 @@ impl<'a> Search<'a> {
         }
         for tables in &states {
             let pass = |pass: &mut Restriction<'_>| {
-                let Some(own) = linked(&steps[at]) else {
+                let Some(linked_rows) = linked(&steps[at]) else {
                     return plan_err!("the step has no link");
                 };
-                let mut plan = with_tables(&own.plan, tables)?;
-                let keys = Keys { exprs: own.link.exprs.clone(), set: Arc::clone(&set) };
+                let mut plan = with_tables(&linked_rows.plan, tables)?;
+                let keys = Keys { exprs: linked_rows.link.exprs.clone(), set: Arc::clone(&set) };
                 let rows = pass.exactly(&mut plan, &keys)?;
                 Ok((select(plan, &steps[at].key.exprs)?, rows))
             };
@@ -210,7 +210,7 @@ impl<'a> Search<'a> {
                     "finding the keys would scan more than the query".to_owned(),
                 ));
             }
-            self.collect(query, &[], found).await?;
+            self.collect(query, &[], step_keys).await?;
         }
         Ok(())
     }
@@ -232,7 +232,7 @@ impl<'a> Search<'a> {
     async fn restricted(&self, pass: Pass<'_>) -> Result<(Planned, f64), Error> {
         let mut answers = Vec::new();
         loop {
-            let (query, mut found, required) = {
+            let (query, mut probed_keys, required) = {
                 let mut restriction = Restriction::new(&answers, self.rows_per_query);
                 let (plan, rows) = pass(&mut restriction).map_err(failed)?;
                 let Some(probe) = restriction.pending else {
@@ -241,8 +241,8 @@ impl<'a> Search<'a> {
                 let query = self.query.planned.with_plan(LogicalPlan::clone(&probe.query));
                 (query, KeySet::new(probe.types).map_err(failed)?, probe.required)
             };
-            self.collect(query, &required, &mut found).await?;
-            answers.push(Arc::new(found));
+            self.collect(query, &required, &mut probed_keys).await?;
+            answers.push(Arc::new(probed_keys));
         }
     }
 

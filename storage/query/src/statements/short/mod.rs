@@ -223,7 +223,7 @@ fn is_table(plan: &LogicalPlan) -> bool {
 fn is_equality(term: &Expr, column: &str, value: &ScalarValue) -> bool {
     let Expr::BinaryExpr(test) = term else { return false };
     test.op == Operator::Eq
-        && test.left.try_as_col().is_some_and(|own| own.name() == column)
+        && test.left.try_as_col().is_some_and(|tested| tested.name() == column)
         && test.right.as_literal() == Some(value)
 }
 
@@ -252,8 +252,8 @@ impl ShortQuery {
     #[boxed]
     pub async fn schema_with_origins(&self) -> Result<SchemaRef, Error> {
         let plan = &self.plan;
-        if let Some(known) = plan.origins.get() {
-            return Ok(Arc::clone(known));
+        if let Some(cached) = plan.origins.get() {
+            return Ok(Arc::clone(cached));
         }
         let schema = origins::schema_with_origins(&plan.planner, &plan.first).await?;
         Ok(Arc::clone(plan.origins.get_or_init(|| schema)))

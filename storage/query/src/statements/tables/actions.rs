@@ -33,9 +33,9 @@ const IS_DELETED: &str = "is_deleted";
 /// Returns the columns of a table that foreign keys with an action reference.
 pub(super) fn watched_columns(views: &Views, key: &str) -> Vec<String> {
     let mut all = BTreeSet::new();
-    for own in views.references().iter().filter(|own| own.parent == key) {
-        if [own.options.on_delete, own.options.on_update] != [ReferentialAction::NoAction; 2] {
-            all.extend(own.referenced.iter().filter_map(|sql| column_named(sql)));
+    for reference in views.references().iter().filter(|reference| reference.parent == key) {
+        if [reference.options.on_delete, reference.options.on_update] != [ReferentialAction::NoAction; 2] {
+            all.extend(reference.referenced.iter().filter_map(|sql| column_named(sql)));
         }
     }
     all.into_iter().collect()
@@ -105,7 +105,7 @@ impl ChangedKeys {
     fn positions(&self, reference: &Reference) -> Option<Vec<usize>> {
         let position = |sql: &String| {
             let name = column_named(sql)?;
-            self.columns.iter().position(|own| *own == name)
+            self.columns.iter().position(|column| *column == name)
         };
         reference.referenced.iter().map(position).collect()
     }
@@ -147,10 +147,10 @@ impl Execution<'_> {
         for _ in 0..MAX_ROUNDS {
             let Some(keys) = self.changed_keys.pop_front() else { break };
             let mut all = Vec::new();
-            for own in self.views.references().into_iter().filter(|own| own.parent == keys.parent) {
+            for reference in self.views.references().into_iter().filter(|reference| reference.parent == keys.parent) {
                 all.extend(keys.kinds.iter().map(|kind| match kind {
-                    Kind::Delete => (own.options.on_delete, *kind, own.clone()),
-                    _ => (own.options.on_update, *kind, own.clone()),
+                    Kind::Delete => (reference.options.on_delete, *kind, reference.clone()),
+                    _ => (reference.options.on_update, *kind, reference.clone()),
                 }));
             }
             // Another action must not remove the rows that forbid the change.
@@ -181,25 +181,25 @@ impl Execution<'_> {
         keys: &ChangedKeys,
     ) -> Result<(), Error> {
         let Some(positions) = keys.positions(reference) else { return Ok(()) };
-        let each = |separator: &str, item: &dyn Fn(&str, usize) -> String| {
+        let join_columns = |separator: &str, item: &dyn Fn(&str, usize) -> String| {
             let pairs = reference.columns.iter().zip(&positions);
             pairs.map(|(column, at)| item(column, *at)).collect::<Vec<_>>().join(separator)
         };
-        let same = each(" AND ", &|column, at| format!("c.{column} = k.old_{at}"));
-        let differs = each(" OR ", &|_, at| format!("(k.old_{at} IS DISTINCT FROM k.new_{at})"));
+        let same = join_columns(" AND ", &|column, at| format!("c.{column} = k.old_{at}"));
+        let differs = join_columns(" OR ", &|_, at| format!("(k.old_{at} IS DISTINCT FROM k.new_{at})"));
         let condition = match kind {
             Kind::Delete => format!("{same} AND k.{IS_DELETED}"),
             _ => format!("{same} AND NOT k.{IS_DELETED} AND ({differs})"),
         };
-        let assignments = each(", ", &|column, at| match action {
+        let assignments = join_columns(", ", &|column, at| match action {
             ReferentialAction::SetNull => format!("{column} = NULL"),
             ReferentialAction::SetDefault => format!("{column} = DEFAULT"),
             _ => format!("{column} = k.new_{at}"),
         });
         let mut parts = self.begin_parts();
         let child = quote::identifier(&reference.child);
-        let held = self.hold(&mut parts, keys.rows.clone(), "")?;
-        let from = format!("{held} AS k WHERE {condition}");
+        let keys_table = self.hold(&mut parts, keys.rows.clone(), "")?;
+        let from = format!("{keys_table} AS k WHERE {condition}");
         let table = self.table_at(&reference.child)?.clone();
         let mut near = self.rows_of(&reference.child, &table)?;
         if let Some(changed) = keys.rows.rows() {
@@ -244,9 +244,9 @@ impl Execution<'_> {
             let (key, _) = self.table(&name)?;
             if done.insert(key.clone()) {
                 self.truncate(&name, restarts)?;
-                let children = references.iter().filter(|own| own.parent == key);
+                let children = references.iter().filter(|reference| reference.parent == key);
                 pending
-                    .extend(children.map(|own| ViewName(vec!["gold".into(), own.child.clone()])));
+                    .extend(children.map(|reference| ViewName(vec!["gold".into(), reference.child.clone()])));
             }
         }
         Ok(())

@@ -43,37 +43,37 @@ impl Execution<'_> {
         fields: &mut Vec<Field>,
         new: &[Column],
     ) -> Result<(), Error> {
-        let item = |own: &Column| {
-            format!("CAST(NULL AS {}) AS {}", own.declared, quote::identifier(&own.name))
+        let item = |column: &Column| {
+            format!("CAST(NULL AS {}) AS {}", column.declared, quote::identifier(&column.name))
         };
         let items: Vec<_> = new.iter().map(item).collect();
         if items.is_empty() {
             return Ok(());
         }
         let typed = self.scratch(format!("SELECT {}", items.join(", ")), false).await?;
-        for (own, mut field) in new.iter().zip(self.rows_of("", &typed)?.fields(&typed)?) {
-            let listed = typed.position(&own.name).and_then(|at| typed.columns[at].1.parse().ok());
+        for (column, mut field) in new.iter().zip(self.rows_of("", &typed)?.fields(&typed)?) {
+            let listed = typed.position(&column.name).and_then(|at| typed.columns[at].1.parse().ok());
             let mut listed = listed.unwrap_or_else(|| field.data_type().clone());
-            if !own.declared.contains('(') {
+            if !column.declared.contains('(') {
                 listed = widest(&listed);
                 field.set_data_type(listed.clone());
             }
-            let at = view.position(&own.name).unwrap_or(view.columns.len());
+            let at = view.position(&column.name).unwrap_or(view.columns.len());
             let replaced = at..view.columns.len().min(at + 1);
-            view.columns.splice(replaced.clone(), [(own.name.clone(), listed.to_string())]);
+            view.columns.splice(replaced.clone(), [(column.name.clone(), listed.to_string())]);
             fields.splice(replaced, [field]);
-            view.type_names.remove(&own.name);
+            view.type_names.remove(&column.name);
             let table = &mut view.definition;
             table.types.resize(view.heading.columns.len(), String::new());
-            table.types[at].clone_from(&own.cast);
-            if let Some(sql) = &own.default {
-                table.defaults.insert(own.name.clone(), self.bind_default(sql)?);
+            table.types[at].clone_from(&column.cast);
+            if let Some(sql) = &column.default {
+                table.defaults.insert(column.name.clone(), self.bind_default(sql)?);
             }
         }
         view.type_names.extend(typed.heading.type_names);
-        for own in new {
-            if let Some(generation) = &own.generation {
-                self.generate(view, &own.name, generation)?;
+        for column in new {
+            if let Some(generation) = &column.generation {
+                self.generate(view, &column.name, generation)?;
             }
         }
         self.check_defaults(view).await
@@ -129,14 +129,14 @@ impl Execution<'_> {
                 return Ok(());
             }
             Alteration::Add { columns, if_not_exists } => {
-                if let Some(own) = columns.all.iter().find(|own| old.position(&own.name).is_some())
+                if let Some(duplicate) = columns.all.iter().find(|added| old.position(&added.name).is_some())
                 {
-                    return if *if_not_exists { Ok(()) } else { Err(exists("column", &own.name)) };
+                    return if *if_not_exists { Ok(()) } else { Err(exists("column", &duplicate.name)) };
                 }
                 view.definition.imply(&columns.constraints);
                 self.declare(&mut view, &mut fields, &columns.all).boxed().await?;
-                rewrites = columns.all.iter().any(|own| {
-                    own.default.is_some() || own.generation.is_some() || own.name == DAY_COLUMN
+                rewrites = columns.all.iter().any(|added| {
+                    added.default.is_some() || added.generation.is_some() || added.name == DAY_COLUMN
                 });
             }
             Alteration::Default(column, sql) => {
@@ -156,13 +156,13 @@ impl Execution<'_> {
                 if table.identity_of(column).is_some() {
                     return Err(invalid(format!("column {column} is an identity column")));
                 }
-                table.drop_unnamed(|own| own.required_column().as_ref() == Some(column));
+                table.drop_unnamed(|constraint| constraint.required_column().as_ref() == Some(column));
                 rewrites = false;
             }
             Alteration::Retype { column, typed, using } => {
                 position(column)?;
                 let table = &mut view.definition;
-                table.drop_unnamed(|own| own.is_length_of(column));
+                table.drop_unnamed(|constraint| constraint.is_length_of(column));
                 table.imply(&typed.constraints);
                 self.declare(&mut view, &mut fields, &typed.all).boxed().await?;
                 computed.insert(
@@ -233,8 +233,8 @@ impl Execution<'_> {
         self.put(key.to_owned(), changed);
         if let Alteration::RenameColumn(column, new) = how {
             // The table's other columns can be among the copies.
-            self.rename_origins(key, |own| {
-                (own == column.as_str()).then(|| (key.to_owned(), new.clone()))
+            self.rename_origins(key, |origin_column| {
+                (origin_column == column.as_str()).then(|| (key.to_owned(), new.clone()))
             });
         }
         self.constrain(key, named).boxed().await.map(drop)
@@ -251,7 +251,7 @@ impl Alteration {
                 TableEdit::DropColumn(column.clone(), *if_exists)
             }
             Self::Retype { column, typed, using } => {
-                let of = typed.all.first().map(|own| own.declared.clone()).unwrap_or_default();
+                let of = typed.all.first().map(|typed_column| typed_column.declared.clone()).unwrap_or_default();
                 if using.is_some() {
                     return Err(invalid(format!(
                         "USING is not supported, except for {column}::{of}"

@@ -32,8 +32,8 @@ impl SentColumn {
         let stored = match field.extension_type_name() {
             Some(JSON) if sent.is_string() => Ok(DataType::Utf8),
             Some(UUID) if *sent == DataType::FixedSizeBinary(16) => Ok(DataType::Utf8),
-            _ => plain_field(field, true).and_then(|own| {
-                let of = own.data_type();
+            _ => plain_field(field, true).and_then(|converted| {
+                let of = converted.data_type();
                 // A definition keeps its types as text.
                 let is_kept = of.to_string().parse::<DataType>().is_ok_and(|read| read == *of);
                 match is_kept && can_cast_types(sent, of) {
@@ -86,7 +86,7 @@ fn plain_field(field: &Field, has_intervals: bool) -> Result<Field, String> {
 fn plain(of: &DataType, has_intervals: bool) -> Result<DataType, String> {
     use DataType as T;
     let item = |field: &Field, has_intervals| {
-        plain_field(field, has_intervals).map(|own| Arc::new(own.with_name("item")))
+        plain_field(field, has_intervals).map(|converted| Arc::new(converted.with_name("item")))
     };
     Ok(match of {
         T::Dictionary(_, values) => plain(values, has_intervals)?,
@@ -106,10 +106,10 @@ fn plain(of: &DataType, has_intervals: bool) -> Result<DataType, String> {
         T::Timestamp(unit, Some(_)) => T::Timestamp(*unit, Some("UTC".into())),
         T::Interval(_) if has_intervals => T::Interval(IntervalUnit::MonthDayNano),
         T::Interval(_) => return Err("an interval in this nested type".to_owned()),
-        T::List(own) | T::LargeList(own) | T::ListView(own) | T::LargeListView(own) => {
-            T::List(item(own, has_intervals)?)
+        T::List(element) | T::LargeList(element) | T::ListView(element) | T::LargeListView(element) => {
+            T::List(item(element, has_intervals)?)
         }
-        T::FixedSizeList(own, length @ 1..) => T::FixedSizeList(item(own, false)?, *length),
+        T::FixedSizeList(element, length @ 1..) => T::FixedSizeList(item(element, false)?, *length),
         T::Struct(fields) if !fields.is_empty() => {
             let fields = fields.iter().map(|field| plain_field(field, false));
             T::Struct(fields.collect::<Result<Vec<_>, _>>()?.into())
@@ -184,7 +184,7 @@ pub(super) fn check_precision(values: &ArrayRef) -> Result<(), Error> {
             .map_err(failed),
         _ => {
             let data = values.to_data();
-            data.child_data().iter().try_for_each(|own| check_precision(&make_array(own.clone())))
+            data.child_data().iter().try_for_each(|child| check_precision(&make_array(child.clone())))
         }
     }
 }
@@ -208,7 +208,7 @@ pub(super) fn fit(
     if values.logical_null_count() == values.len() {
         return Ok(Fitted::Stored(arrow_array::new_null_array(stored, values.len())));
     }
-    let is_same = plain(stored, true).is_ok_and(|own| own == sent);
+    let is_same = plain(stored, true).is_ok_and(|plain_type| plain_type == sent);
     let is_text = declared.is_some_and(|of| of.trim_end_matches("[]").eq_ignore_ascii_case("text"));
     let (from, to) = elements(&sent, stored);
     Ok(match (from, to) {
@@ -223,9 +223,9 @@ pub(super) fn fit(
         (T::Float64, T::Float32) if declared.is_some() => Fitted::Assigned(values),
         // These depend on the session's time zone.
         (T::Date32, T::Timestamp(_, Some(_))) if declared.is_some() => Fitted::Assigned(values),
-        (T::Timestamp(_, own), T::Timestamp(unit, zone)) if own.is_some() != zone.is_some() => {
+        (T::Timestamp(_, sent_zone), T::Timestamp(unit, zone)) if sent_zone.is_some() != zone.is_some() => {
             let unit = (*unit).min(TimeUnit::Microsecond);
-            Fitted::Assigned(exactly(&values, &T::Timestamp(unit, own.clone()))?)
+            Fitted::Assigned(exactly(&values, &T::Timestamp(unit, sent_zone.clone()))?)
         }
         _ if is_related(from, to) => Fitted::Stored(exactly(&values, stored)?),
         _ => {
@@ -250,7 +250,7 @@ fn elements<'a>(a: &'a DataType, b: &'a DataType) -> (&'a DataType, &'a DataType
 fn is_related(from: &DataType, to: &DataType) -> bool {
     use DataType as T;
     match (from, to) {
-        (T::Timestamp(_, own), T::Timestamp(_, zone)) => own.is_some() == zone.is_some(),
+        (T::Timestamp(_, from_zone), T::Timestamp(_, zone)) => from_zone.is_some() == zone.is_some(),
         (T::Null, _)
         | (T::Timestamp(_, None), T::Date32)
         | (T::Date32, T::Timestamp(_, None))

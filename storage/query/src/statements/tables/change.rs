@@ -175,13 +175,13 @@ impl Change {
 
     /// Returns whether the statement has a result.
     pub fn returns_rows(&self) -> bool {
-        !matches!(&self.main, Main::Table(own) if own.returning.is_none())
+        !matches!(&self.main, Main::Table(change) if change.returning.is_none())
     }
 
     /// Returns PostgreSQL's completion tag, given the number of affected rows.
     pub fn tag(&self, rows: u64) -> String {
-        let Main::Table(own) = &self.main else { return format!("SELECT {rows}") };
-        let verb = match &own.action {
+        let Main::Table(change) = &self.main else { return format!("SELECT {rows}") };
+        let verb = match &change.action {
             Action::Insert { source: Source::Copy(_), .. } => "COPY",
             Action::Insert { .. } => "INSERT 0",
             Action::Modify { clause: Clause { effect: Effect::Delete, .. }, .. } => "DELETE",

@@ -72,8 +72,8 @@ impl SavedTable {
         let of = written.or(named).or_else(exact).or_else(implied)?;
         // A cast would cut off a value that is too long.
         let unlimited = [("varchar", "text"), ("varchar[]", "text[]"), ("bpchar[]", "text[]")];
-        let found = unlimited.iter().find(|(name, _)| pg_type_named(name) == pg_type_named(&of));
-        Some(found.map_or(of, |(_, name)| (*name).to_owned()))
+        let entry = unlimited.iter().find(|(name, _)| pg_type_named(name) == pg_type_named(&of));
+        Some(entry.map_or(of, |(_, name)| (*name).to_owned()))
     }
 
     /// Applies the scales and lengths that the table's query has declared to later values.
@@ -125,11 +125,12 @@ impl SavedTable {
         self.definition.defaults.values().any(|sql| may_read_sequences(sql))
     }
 
-    /// Returns the columns that are not `given` and whose defaults a query must compute. The values
-    /// of sequences are taken afterwards, unless the statement `reads_sequences` or a default does.
-    pub(super) fn defaulted(&self, given: &[String], reads_sequences: bool) -> Vec<String> {
+    /// Returns the columns that are not `assigned` and whose defaults a query must compute.
+    /// The values of sequences are taken afterwards, unless the statement `reads_sequences` or a
+    /// default does.
+    pub(super) fn defaulted(&self, assigned: &[String], reads_sequences: bool) -> Vec<String> {
         let mut names = self.column_names();
-        names.retain(|name| self.default_of(name).is_some() && !given.contains(name));
+        names.retain(|name| self.default_of(name).is_some() && !assigned.contains(name));
         if !reads_sequences && !self.defaults_read_sequences() {
             names.retain(|name| !self.is_generated(name));
         }
@@ -140,7 +141,7 @@ impl SavedTable {
     pub(super) fn select(&self, source: impl Fn(&str) -> Option<String>, from: &str) -> String {
         let items = self.columns.iter().map(|(name, _)| {
             let value =
-                source(name).map_or_else(|| "NULL".to_owned(), |own| quote::identifier(&own));
+                source(name).map_or_else(|| "NULL".to_owned(), |source_column| quote::identifier(&source_column));
             format!("{} AS {}", self.assigned(name, &value), quote::identifier(name))
         });
         format!("SELECT {} {from}", items.collect::<Vec<_>>().join(", "))

@@ -141,10 +141,10 @@ pub(super) fn arranged<'a>(
     let mut all = table.column_names();
     all.retain(|name| columns.contains(name) || table.default_of(name).is_some());
     if rows.len() > 1 {
-        all.sort_by_key(|name| columns.iter().position(|own| own == name).unwrap_or(usize::MAX));
+        all.sort_by_key(|name| columns.iter().position(|column| column == name).unwrap_or(usize::MAX));
     }
     let complete = |row: &Vec<Value>| -> Vec<Value> {
-        let value = |name: &String| match columns.iter().position(|given| given == name) {
+        let value = |name: &String| match columns.iter().position(|column| column == name) {
             Some(at) => row[at].clone(),
             None => Value::new("DEFAULT".into()),
         };
@@ -209,10 +209,10 @@ impl Edit<'_> {
                 generated = next.await?.values().to_vec().into_iter();
             }
             for (row, value) in values.enumerate() {
-                let mut constant = value.constant.clone().filter(|own| {
+                let mut constant = value.constant.clone().filter(|constant| {
                     let fits =
-                        || own.casts.first().map_or(takes_fractions, |of| reads_fractions(of));
-                    is_typed && !is_discarded && (!own.is_fraction || fits())
+                        || constant.casts.first().map_or(takes_fractions, |of| reads_fractions(of));
+                    is_typed && !is_discarded && (!constant.is_fraction || fits())
                 });
                 if takes_default(value) && is_typed {
                     let text = generated.next().map(|next| next.to_string());

@@ -73,7 +73,7 @@ pub(super) async fn verify(
         let names: Vec<_> = (0..columns.len()).map(output).collect();
         let mut filter = format!("{} IS NOT NULL", names.join(" IS NOT NULL AND "));
         if let Some(new) =
-            new.as_ref().filter(|_| view.rows().is_some_and(|own| own.base.is_some()))
+            new.as_ref().filter(|_| view.rows().is_some_and(|rows| rows.base.is_some()))
         {
             let same: Vec<_> = names.iter().map(|name| format!("n.{name} = t.{name}")).collect();
             filter =

@@ -20,7 +20,7 @@ fn require_new<'a>(
 ) -> Result<(), Error> {
     names
         .find(|name| view.position(name).is_some())
-        .map_or(Ok(()), |own| Err(exists("column", own)))
+        .map_or(Ok(()), |duplicate| Err(exists("column", duplicate)))
 }
 
 impl Execution<'_> {
@@ -60,7 +60,7 @@ impl Execution<'_> {
         fields: &mut Vec<Field>,
         new: &[Column],
     ) -> Result<(), Error> {
-        require_new(view, new.iter().map(|own| &own.name))?;
+        require_new(view, new.iter().map(|column| &column.name))?;
         self.declare(view, fields, new).boxed().await
     }
 
@@ -68,8 +68,8 @@ impl Execution<'_> {
     fn source_of(&self, like: &Like) -> Result<Option<(String, SavedRelation)>, Error> {
         let scope = &self.reader.scope;
         let (schema, name) = like.source.split(&self.reader.scope.slug)?;
-        let found = scope.view_named(schema.or(scope.listed_schema_of(name)?), name)?;
-        Ok(found.map(|(key, view)| (key, SavedRelation::clone(&view))))
+        let saved = scope.view_named(schema.or(scope.listed_schema_of(name)?), name)?;
+        Ok(saved.map(|(key, view)| (key, SavedRelation::clone(&view))))
     }
 
     async fn copy_columns(
@@ -111,16 +111,16 @@ impl Execution<'_> {
     async fn copy_constraints(&mut self, key: &str, like: &Like) -> Result<(), Error> {
         let Some((source, _)) = self.source_of(like)? else { return Ok(()) };
         let includes = |option| like.included.contains(&option);
-        for own in self.views.constraints_of(&source).named {
+        for constraint in self.views.constraints_of(&source).named {
             let new = |name, rule, columns: &[String]| NewConstraint {
                 name,
                 columns: columns.iter().map(|name| quote::identifier(name)).collect(),
                 rule,
-                options: own.options,
+                options: constraint.options,
             };
-            let name = match &own.kind {
+            let name = match &constraint.kind {
                 ConstraintKind::Check(sql) if includes(Included::Checks) => {
-                    let check = new(Some(own.name.clone()), Rule::Check(sql.clone()), &[]);
+                    let check = new(Some(constraint.name.clone()), Rule::Check(sql.clone()), &[]);
                     self.constrain(key, &[check]).boxed().await?.pop()
                 }
                 ConstraintKind::Primary(columns) if includes(Included::Indexes) => {
@@ -135,7 +135,7 @@ impl Execution<'_> {
                 _ => None,
             };
             if let Some((name, text)) =
-                name.zip(own.comment).filter(|_| includes(Included::Comments))
+                name.zip(constraint.comment).filter(|_| includes(Included::Comments))
             {
                 self.definition_mut(key)?.remarks.insert(name, text);
             }

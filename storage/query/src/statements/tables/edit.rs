@@ -67,7 +67,7 @@ pub(crate) struct Edit<'a> {
 
 /// Rows that a statement affects.
 struct Affected {
-    own: RecordBatch,
+    table_rows: RecordBatch,
     /// The further values that `RETURNING` needs.
     carried: RecordBatch,
 }
@@ -75,9 +75,9 @@ struct Affected {
 impl Affected {
     fn filter(&self, kept: Vec<bool>) -> Result<Self, Error> {
         let kept = BooleanArray::from(kept);
-        let [own, carried] =
-            [&self.own, &self.carried].map(|rows| filter_record_batch(rows, &kept).map_err(failed));
-        Ok(Self { own: own?, carried: carried? })
+        let [table_rows, carried] =
+            [&self.table_rows, &self.carried].map(|rows| filter_record_batch(rows, &kept).map_err(failed));
+        Ok(Self { table_rows: table_rows?, carried: carried? })
     }
 }
 
@@ -218,14 +218,14 @@ impl<'a> Edit<'a> {
             let count = batch.num_rows();
             let carried = rest[..step.carried].to_vec();
             let rows = Affected {
-                own: batch_of(columns, values, count)?,
+                table_rows: batch_of(columns, values, count)?,
                 carried: batch_of(&numbered(step.carried), carried, count)?,
             };
             if let Some(log) = self.key_log.as_mut().filter(|_| step.watched > 0) {
                 let old = rest[step.carried..][..step.watched].to_vec();
                 let carried = batch_of(&numbered(step.watched), old, count)?;
-                let keys = Affected { own: rows.own.clone(), carried }.filter(is_new.clone())?;
-                log.add(step.kind, &keys.carried, &keys.own).boxed().await?;
+                let keys = Affected { table_rows: rows.table_rows.clone(), carried }.filter(is_new.clone())?;
+                log.add(step.kind, &keys.carried, &keys.table_rows).boxed().await?;
             }
             self.apply(step.kind, rows.filter(is_new)?).boxed().await?;
         }
@@ -278,18 +278,18 @@ impl<'a> Edit<'a> {
             }
             all.extend_from_slice(defaults);
         }
-        let own = batch_of(&names, all, rows.num_rows())?;
+        let table_rows = batch_of(&names, all, rows.num_rows())?;
         let carried = rows.project(&[]);
-        self.apply(Kind::Insert, Affected { own, carried: carried.map_err(failed)? }).boxed().await
+        self.apply(Kind::Insert, Affected { table_rows, carried: carried.map_err(failed)? }).boxed().await
     }
 
     /// Counts the rows, and stores them unless they are deleted. An insert skips erased people.
     async fn apply(&mut self, kind: Kind, mut rows: Affected) -> Result<(), Error> {
         if kind == Kind::Delete {
-            self.count += rows.own.num_rows() as u64;
+            self.count += rows.table_rows.num_rows() as u64;
         } else {
-            self.check_documents(&rows.own)?;
-            if let Some(erased) = self.rows.host.erased(self.planner.scope.tenant, &rows.own)? {
+            self.check_documents(&rows.table_rows)?;
+            if let Some(erased) = self.rows.host.erased(self.planner.scope.tenant, &rows.table_rows)? {
                 if kind == Kind::Update && erased.contains(&true) {
                     return Err(invalid(format!(
                         "an updated row of {} would identify an erased person",
@@ -298,10 +298,10 @@ impl<'a> Edit<'a> {
                 }
                 rows = rows.filter(erased.iter().map(|is_erased| !is_erased).collect())?;
             }
-            rows.own = self.write(rows.own).await?;
+            rows.table_rows = self.write(rows.table_rows).await?;
         }
-        match self.returned.as_mut().filter(|_| rows.own.num_rows() > 0) {
-            Some(holder) => holder.add(&rows.own, rows.carried.columns()).boxed().await,
+        match self.returned.as_mut().filter(|_| rows.table_rows.num_rows() > 0) {
+            Some(holder) => holder.add(&rows.table_rows, rows.carried.columns()).boxed().await,
             None => Ok(()),
         }
     }
@@ -309,7 +309,7 @@ impl<'a> Edit<'a> {
     /// A cast accepts any text as JSON, which would make later queries fail.
     fn check_documents(&self, rows: &RecordBatch) -> Result<(), Error> {
         for (name, _) in self.table.type_names.iter().filter(|(_, of)| of.starts_with("json")) {
-            let Some(values) = rows.column_by_name(name).filter(|own| own.data_type().is_string())
+            let Some(values) = rows.column_by_name(name).filter(|column| column.data_type().is_string())
             else {
                 continue;
             };
@@ -371,7 +371,7 @@ impl<'a> Edit<'a> {
             let Some(values) = values else { continue };
             let fits = |of: &DataType| {
                 let back =
-                    strict_cast(values, of).and_then(|own| strict_cast(&own, values.data_type()));
+                    strict_cast(values, of).and_then(|converted| strict_cast(&converted, values.data_type()));
                 back.is_ok_and(|back| back.to_data() == values.to_data())
             };
             if fits(stored) {
@@ -480,18 +480,18 @@ fn first_of_keys(
 ) -> Result<Vec<bool>, Error> {
     let mut keys: Vec<Vec<Option<u128>>> = Vec::new();
     for width in widths {
-        let (own, rest) = columns.split_at(*width);
-        let known = |(row, key): (usize, u128)| own.iter().all(|c| c.is_valid(row)).then_some(key);
-        keys.push(digests(own)?.into_iter().enumerate().map(known).collect());
+        let (key_columns, rest) = columns.split_at(*width);
+        let non_null = |(row, key): (usize, u128)| key_columns.iter().all(|c| c.is_valid(row)).then_some(key);
+        keys.push(digests(key_columns)?.into_iter().enumerate().map(non_null).collect());
         columns = rest;
     }
     let is_first = |row: usize| {
         let is_first = keys
             .iter()
             .zip(&*seen)
-            .all(|(own, seen)| own[row].is_none_or(|key| !seen.contains(&key)));
-        for (own, seen) in keys.iter().zip(&mut *seen).filter(|_| is_first) {
-            seen.extend(own[row]);
+            .all(|(row_keys, seen)| row_keys[row].is_none_or(|key| !seen.contains(&key)));
+        for (row_keys, seen) in keys.iter().zip(&mut *seen).filter(|_| is_first) {
+            seen.extend(row_keys[row]);
         }
         is_first
     };

@@ -31,7 +31,7 @@ const BACKUP: &str = "__dbt_backup";
 const MAX_CHANGES: usize = 2_500;
 
 /// What a name refers to.
-enum Found {
+enum ResolvedRelation {
     Saved(String, Arc<SavedRelation>),
     Silver(String),
 }
@@ -221,25 +221,25 @@ impl Execution<'_> {
                 }
                 match (self.find(name, *if_exists)?, actions.as_slice()) {
                     (None, _) => {}
-                    (Some(Found::Silver(table)), [only]) => {
+                    (Some(ResolvedRelation::Silver(table)), [only]) => {
                         self.change_silver(table, *is_view, &only.of_silver()?)?
                     }
-                    (Some(Found::Silver(_)), _) => return Err(not_alone()),
-                    (Some(Found::Saved(key, view)), [Alteration::Rename(new)]) => {
+                    (Some(ResolvedRelation::Silver(_)), _) => return Err(not_alone()),
+                    (Some(ResolvedRelation::Saved(key, view)), [Alteration::Rename(new)]) => {
                         self.rename(key.clone(), &view, (view.address(&key).0, new))?
                     }
-                    (Some(Found::Saved(key, view)), [Alteration::Schema(schema)]) => {
+                    (Some(ResolvedRelation::Saved(key, view)), [Alteration::Schema(schema)]) => {
                         self.move_to(schema, key, &view)?
                     }
-                    (Some(Found::Saved(key, _)), [Alteration::Owner(owner)]) => {
+                    (Some(ResolvedRelation::Saved(key, _)), [Alteration::Owner(owner)]) => {
                         self.change_owner(&key, owner)?
                     }
-                    (Some(Found::Saved(key, view)), _) if !view.is_table() => {
+                    (Some(ResolvedRelation::Saved(key, view)), _) if !view.is_table() => {
                         return Err(invalid(format!(
                             "changing the columns of {key} is not supported; create it again"
                         )));
                     }
-                    (Some(Found::Saved(key, _)), _) => {
+                    (Some(ResolvedRelation::Saved(key, _)), _) => {
                         for action in actions {
                             let table = self.table_at(&key)?.clone();
                             self.alter(&key, &table, action).boxed().await?;
@@ -281,17 +281,17 @@ impl Execution<'_> {
                 false => return Err(no_schema(name)),
             },
             Write::DropSchema { name, if_exists, cascade } => {
-                let own = self.views.all.iter().filter(|(key, view)| view.address(key).0 == name);
-                let own: BTreeSet<String> = own.map(|(key, _)| key.clone()).collect();
+                let members = self.views.all.iter().filter(|(key, view)| view.address(key).0 == name);
+                let members: BTreeSet<String> = members.map(|(key, _)| key.clone()).collect();
                 if is_builtin(name) {
                     return Err(read_only(format!("schema {name} is built in")));
                 } else if !self.has_schema(name) {
                     return if *if_exists { Ok(()) } else { Err(no_schema(name)) };
-                } else if !own.is_empty() && !cascade {
+                } else if !members.is_empty() && !cascade {
                     return Err(invalid(format!("schema {name} is not empty; use CASCADE")));
                 }
-                self.draft.dropped.extend(self.views.remove(&own, true, self.by)?);
-                self.draft.dropped.extend(own);
+                self.draft.dropped.extend(self.views.remove(&members, true, self.by)?);
+                self.draft.dropped.extend(members);
                 self.draft.schemas.insert(name.clone(), false);
             }
         }
@@ -313,22 +313,22 @@ impl Execution<'_> {
     }
 
     pub(super) fn has_schema(&self, name: &str) -> bool {
-        is_builtin(name) || name == "public" || self.views.schemas().any(|known| known == name)
+        is_builtin(name) || name == "public" || self.views.schemas().any(|existing| existing == name)
     }
 
-    fn find(&self, written: &ViewName, is_optional: bool) -> Result<Option<Found>, Error> {
+    fn find(&self, written: &ViewName, is_optional: bool) -> Result<Option<ResolvedRelation>, Error> {
         let scope = &self.reader.scope;
         let (schema, name) = written.split(&self.reader.scope.slug)?;
         let schema = schema.or(scope.listed_schema_of(name)?);
         if let Some((key, view)) = scope.view_named(schema, name)? {
             require_migrated(&key, &view)?;
-            return Ok(Some(Found::Saved(key, view)));
+            return Ok(Some(ResolvedRelation::Saved(key, view)));
         }
         let is_dropped = self.draft.edits.contains_key(name);
         let mut layers = scope.search.to_vec();
         layers.retain(|layer| schema.is_none_or(|schema| schema == layer.as_str()));
         match scope.locate(&layers, name)?.filter(|layer| *layer != Layer::Gold || !is_dropped) {
-            Some(Layer::Silver) => Ok(Some(Found::Silver(name.to_owned()))),
+            Some(Layer::Silver) => Ok(Some(ResolvedRelation::Silver(name.to_owned()))),
             Some(layer) => Err(read_only(format!("{layer}.{name} is read-only in SQL"))),
             None if is_optional => Ok(None),
             None => {
@@ -340,7 +340,7 @@ impl Execution<'_> {
 
     pub(super) fn saved(&self, name: &ViewName) -> Result<(String, SavedRelation), Error> {
         match self.find(name, false)? {
-            Some(Found::Saved(key, view)) => Ok((key, Arc::unwrap_or_clone(view))),
+            Some(ResolvedRelation::Saved(key, view)) => Ok((key, Arc::unwrap_or_clone(view))),
             _ => Err(read_only(format!(
                 "{} is a Silver table, whose rows are read-only in SQL",
                 name.0.join(".")
@@ -362,7 +362,7 @@ impl Execution<'_> {
         } else if !self.has_schema(schema) {
             return Err(no_schema(schema));
         }
-        if self.views.sequence_at(schema, name).is_some_and(|own| own.table.is_none()) {
+        if self.views.sequence_at(schema, name).is_some_and(|placed| placed.table.is_none()) {
             return Err(exists("relation", name));
         }
         let key = key(Some(schema), name);
@@ -394,7 +394,7 @@ impl Execution<'_> {
         let settings = Arc::clone(&self.reader.scope.session_settings);
         let first = settings.listed_schemas().find(|schema| self.has_schema(schema));
         let first = first.filter(|schema| !is_builtin(schema) && *schema != "public");
-        if is_temporary && table.is_none() && schema.is_some_and(|own| own != TEMPORARY) {
+        if is_temporary && table.is_none() && schema.is_some_and(|schema| schema != TEMPORARY) {
             return Err(invalid("a temporary view cannot be created in another schema"));
         }
         let schema = is_temporary.then_some(TEMPORARY).or(schema).or(first).unwrap_or("gold");
@@ -444,12 +444,12 @@ impl Execution<'_> {
         let mut keys = BTreeSet::new();
         for name in &drop.names {
             match self.find(name, drop.if_exists)? {
-                Some(Found::Saved(key, view)) => {
+                Some(ResolvedRelation::Saved(key, view)) => {
                     view.require_kind(&key, is_table, drop.materialized)?;
                     keys.insert(key);
                 }
                 // pandas drops any table of that name before it ingests a SQL table.
-                Some(Found::Silver(table))
+                Some(ResolvedRelation::Silver(table))
                     if is_table
                         && name.0.len() == 1
                         && !self.reader.scope.session_settings.is_postgres =>
@@ -458,7 +458,7 @@ impl Execution<'_> {
                         "{table} is a Silver table; to drop it, name the schema silver"
                     )));
                 }
-                Some(Found::Silver(table)) => {
+                Some(ResolvedRelation::Silver(table)) => {
                     self.change_silver(table, !is_table, &TableEdit::Drop)?
                 }
                 None => {}

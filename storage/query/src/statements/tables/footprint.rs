@@ -73,9 +73,9 @@ impl Draft {
     /// Records that a statement renames a column.
     pub(super) fn rename_column(&mut self, key: &str, old: &str, new: &str) {
         let Some(committed) = self.committed_key(&key.to_owned()).cloned() else { return };
-        let own = self.renamed_columns.entry(committed).or_default();
-        let first = own.remove(old).unwrap_or_else(|| old.to_owned());
-        own.insert(new.to_owned(), first);
+        let renames = self.renamed_columns.entry(committed).or_default();
+        let first = renames.remove(old).unwrap_or_else(|| old.to_owned());
+        renames.insert(new.to_owned(), first);
     }
 
     /// Returns the key that a relation had before the transaction, unless it is new.
@@ -90,7 +90,7 @@ impl Draft {
     fn predecessor(&self, key: &String, column: &String) -> Option<(&SavedRelation, ColumnName)> {
         let (key, column) = match self.committed_key(key) {
             Some(from) => {
-                let renamed = self.renamed_columns.get(from).and_then(|own| own.get(column));
+                let renamed = self.renamed_columns.get(from).and_then(|renames| renames.get(column));
                 (from, renamed.unwrap_or(column))
             }
             None if self.renamed.values().any(|from| from == key) => return None,

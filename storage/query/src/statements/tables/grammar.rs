@@ -152,8 +152,8 @@ fn name_at(p: &Parser<'_>, index: usize) -> Option<String> {
 
 fn name(p: &mut Parser<'_>) -> Parsed<String> {
     p.advance_token();
-    let found = name_at(p, p.get_current_index());
-    found.map_or_else(|| p.expected_ref("a name", p.get_current_token()), Ok)
+    let name = name_at(p, p.get_current_index());
+    name.map_or_else(|| p.expected_ref("a name", p.get_current_token()), Ok)
 }
 
 /// Consumes a list of columns, but not a query in parentheses.
@@ -255,7 +255,7 @@ fn modify(p: &mut Parser<'_>, sql: &Parts<'_>, effect: Effect, keyword: Keyword)
 }
 
 fn add_names(item: &TableWithJoins, names: &mut Vec<String>) {
-    for relation in [&item.relation].into_iter().chain(item.joins.iter().map(|own| &own.relation)) {
+    for relation in [&item.relation].into_iter().chain(item.joins.iter().map(|join| &join.relation)) {
         match relation {
             TableFactor::NestedJoin { table_with_joins, alias: None } => {
                 add_names(table_with_joins, names)

@@ -33,7 +33,7 @@ fn default_name(view: &SavedRelation, key: &str, index: &Index) -> String {
             None => table
                 .named
                 .get(name)
-                .is_some_and(|own| !index.is_unique || own.constraint != unique),
+                .is_some_and(|named| !index.is_unique || named.constraint != unique),
         })
     })
 }
@@ -59,13 +59,13 @@ pub(super) fn rebase(
         let pair = view.table_definition().zip(before.table_definition());
         pair.is_some_and(|(a, b)| a.indexes != b.indexes || a.remarks != b.remarks)
     };
-    let Some(own) = after else { return Arc::clone(before) };
-    let newest = match (has_others(own), has_others(now)) {
-        (true, false) => Arc::clone(own),
+    let Some(edited) = after else { return Arc::clone(before) };
+    let newest = match (has_others(edited), has_others(now)) {
+        (true, false) => Arc::clone(edited),
         (false, true) => Arc::clone(now),
         _ => return Arc::clone(before),
     };
-    let [first, last, committed] = [before, &*own, &*now].map(|view| with_indexes(view, &newest));
+    let [first, last, committed] = [before, &*edited, &*now].map(|view| with_indexes(view, &newest));
     if !is_same_table(&first, &last) || !is_same_table(&first, &committed) {
         return Arc::clone(before);
     }
@@ -73,7 +73,7 @@ pub(super) fn rebase(
     // A transaction that has changed nothing else keeps the committed rows.
     let (first, last) =
         if last == first { (Arc::clone(now), Arc::clone(now)) } else { (first, last) };
-    *own = last;
+    *edited = last;
     first
 }
 
@@ -103,7 +103,7 @@ impl Execution<'_> {
         let has_name = |(other, view): (&String, &Arc<SavedRelation>)| {
             let Some(table) = view.table_definition() else { return false };
             let is_index =
-                table.has_index(name) || table.named.get(name).is_some_and(|own| own.is_primary);
+                table.has_index(name) || table.named.get(name).is_some_and(|named| named.is_primary);
             other == key && table.has_name(name)
                 || is_index && same_schema(view.address(other).0, schema)
         };
@@ -151,10 +151,10 @@ impl Execution<'_> {
         let (schema, name) = name.split(&scope.slug)?;
         for (key, view) in &self.views.all {
             let Some(table) = view.table_definition() else { continue };
-            if table.has_index(name) || table.named.get(name).is_some_and(|own| own.is_primary) {
-                let own = view.address(key).1;
-                let found = scope.view_named(schema.or(scope.listed_schema_of(own)?), own)?;
-                keys.extend(found.map(|(found, _)| found).filter(|found| found == key));
+            if table.has_index(name) || table.named.get(name).is_some_and(|named| named.is_primary) {
+                let table_name = view.address(key).1;
+                let resolved = scope.view_named(schema.or(scope.listed_schema_of(table_name)?), table_name)?;
+                keys.extend(resolved.map(|(resolved_key, _)| resolved_key).filter(|resolved_key| resolved_key == key));
             }
         }
         Ok((keys, name))

@@ -111,7 +111,7 @@ impl Execution<'_> {
                 named => named.clone(),
             };
             let old =
-                schema.as_deref().map(|own| self.reader.scope.view_named(Some(own), &to.table));
+                schema.as_deref().map(|schema| self.reader.scope.view_named(Some(schema), &to.table));
             let creates = match (old.transpose()?.flatten(), to.existing) {
                 (None, _) => to.create_if_missing,
                 (Some(_), IfExists::Append) => false,
@@ -231,7 +231,7 @@ impl<'a, 'e> Feed<'a, 'e> {
         schema: SchemaRef,
         columns: Vec<SentColumn>,
     ) -> Result<Self, Error> {
-        let names: Vec<String> = columns.iter().map(|own| own.field.name().clone()).collect();
+        let names: Vec<String> = columns.iter().map(|column| column.field.name().clone()).collect();
         let is_other_table = names.iter().any(|name| edit.table.position(name).is_none());
         // ADBC specifies this code for a table that exists with other columns.
         let names = edit.table.targets(&names, names.len()).map_err(|e| match is_other_table {

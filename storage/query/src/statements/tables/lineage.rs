@@ -42,18 +42,18 @@ async fn committed(planner: &Planner, key: &str) -> Result<Lineage, Error> {
     let provenance = stored.map(|stored| stored.provenance.clone()).unwrap_or_default();
     let supply = provenance.supply();
     let Provenance { queries: listed, zone, .. } = provenance;
-    let own = context.all.remove(key).and_then(|relation| relation.as_view().cloned());
-    let only = own.as_ref().map(|own| SourceQuery {
-        sql: own.mart_query(),
-        columns: own.column_names().into_iter().zip(own.column_names()).collect(),
-        reads: own.reads.clone(),
+    let view = context.all.remove(key).and_then(|relation| relation.as_view().cloned());
+    let only = view.as_ref().map(|view| SourceQuery {
+        sql: view.mart_query(),
+        columns: view.column_names().into_iter().zip(view.column_names()).collect(),
+        reads: view.reads.clone(),
         zone,
     });
     Ok(Lineage {
         supply,
         derivation: deriver::derivation_of(&planner.scope, key, &build).await?,
         uncommitted: BTreeSet::new(),
-        reads: own.map(|own| own.reads.clone()).unwrap_or_default(),
+        reads: view.map(|view| view.reads.clone()).unwrap_or_default(),
         writes: if listed.is_some() { 2 } else { 1 },
         queries: listed.unwrap_or_else(|| Vec::from_iter(only)),
         context,
@@ -71,7 +71,7 @@ pub(super) async fn trace(
 ) -> Result<(), Error> {
     let Query { planner, planned, reads } = query;
     let views = planner.scope.saved_views()?;
-    let mut known = BTreeMap::new();
+    let mut uncommitted = BTreeMap::new();
     lineage.snapshot = planner.scope.version;
     lineage.now = planner.scope.overlay.now_us;
     let is_temporary_view = |read: &String| {
@@ -104,9 +104,9 @@ pub(super) async fn trace(
                 upstream.derivation.add_table(&base.key);
             }
         }
-        known.insert(name, upstream.derivation);
+        uncommitted.insert(name, upstream.derivation);
     }
-    lineage.derivation.add(deriver::derive_plan(planner, planned, columns, known).await?);
+    lineage.derivation.add(deriver::derive_plan(planner, planned, columns, uncommitted).await?);
     Ok(())
 }
 

@@ -47,19 +47,19 @@ impl Query {
     /// Returns the stored form of the result's columns.
     async fn fields(&self, names: &[String]) -> Result<Vec<Field>, Error> {
         let schema = self.planner.schema(&self.planned).await?;
-        let fields = schema.fields().iter().zip(names).map(|(own, name)| {
-            let mut field = own.as_ref().clone().with_name(name);
-            let of = self.planned.sql_type(own.name());
+        let fields = schema.fields().iter().zip(names).map(|(result_field, name)| {
+            let mut field = result_field.as_ref().clone().with_name(name);
+            let of = self.planned.sql_type(result_field.name());
             field.metadata_mut().extend(of.map(|of| (SqlType::KEY.to_owned(), of.to_string())));
             // The query has converted any dates to instants.
             if self.planner.scope.session_settings.zone.is_some() {
-                field.set_data_type(in_utc(own.data_type()));
+                field.set_data_type(in_utc(result_field.data_type()));
                 return field;
             }
-            if self.planned.has_mixed_midnights(own.name()) {
+            if self.planned.has_mixed_midnights(result_field.name()) {
                 field.metadata_mut().insert(MIXED_MIDNIGHTS.to_owned(), true.to_string());
             }
-            with_dates(field, self.planned.has_dates(own.name()))
+            with_dates(field, self.planned.has_dates(result_field.name()))
         });
         Ok(fields.collect())
     }
@@ -183,7 +183,7 @@ impl Execution<'_> {
         let mut parts = self.begin_parts();
         let with = self.run_with(&change.with, &mut parts).boxed().await?;
         let outcome = match &change.main {
-            Main::Table(own) => self.change_table(own, &with, &mut parts, false).boxed().await?,
+            Main::Table(table_change) => self.change_table(table_change, &with, &mut parts, false).boxed().await?,
             Main::Query(sql) => Outcome { count: 0, query: Some(compose!("{} {}", with, sql)) },
         };
         self.count = outcome.count;
@@ -191,7 +191,7 @@ impl Execution<'_> {
             let mut result = returning::collect(&self.reader, sql, &mut self.sources).await?;
             // Only the columns of the changed table keep their types when they are copied.
             let is_exact = change.with.items.is_empty()
-                && matches!(&change.main, Main::Table(own) if own.others().is_none());
+                && matches!(&change.main, Main::Table(table_change) if table_change.others().is_none());
             if let Some(sql) = returning::described_statement(change).filter(|_| !is_exact) {
                 let planned = self.reader.plan_statement(&sql.to_sql()).await?;
                 let described = self.reader.schema(&planned).await?;
@@ -221,14 +221,14 @@ impl Execution<'_> {
         let shown = self.shown(change, with, before.with_rows(old.clone())).boxed().await?;
         let earlier = parts.changed.remove(&key);
         let mut edit = match &earlier {
-            Some(own) => self.edit(&key, own.table.clone(), self.rows_of(&key, &own.table)?)?,
+            Some(changed) => self.edit(&key, changed.table.clone(), self.rows_of(&key, &changed.table)?)?,
             None => self.edit(&key, before.clone(), old.clone())?,
         };
-        edit.deleted = earlier.as_ref().map(|own| own.deleted.clone()).unwrap_or_default();
+        edit.deleted = earlier.as_ref().map(|changed| changed.deleted.clone()).unwrap_or_default();
         edit.planner.scope.views.converts_dates = true;
         let has_zone = self.reader.scope.session_settings.zone.is_some();
-        let dated = old.layout.schema.fields().iter().filter(|own| has_zone && has_dates(own));
-        let dated = dated.map(|own| own.name().clone());
+        let dated = old.layout.schema.fields().iter().filter(|field| has_zone && has_dates(field));
+        let dated = dated.map(|field| field.name().clone());
         let carried = returning::carried(&shown);
         let mut steps = Steps {
             change,
@@ -364,8 +364,8 @@ impl Execution<'_> {
                 let all = queries::resolved(&self.reader, all, self.by).boxed().await?;
                 let values = numbered(width_of(&edit.planner, all).await?);
                 let values = values.into_iter().map(Fragment::from).collect();
-                let given = Assignments { columns: listed.clone(), values, overriding };
-                edit.run(&steps.insert(&given, sql)?).await
+                let assignments = Assignments { columns: listed.clone(), values, overriding };
+                edit.run(&steps.insert(&assignments, sql)?).await
             }
             Source::Copy(batches) => {
                 let batches = batches.lock().take();

@@ -58,7 +58,7 @@ impl Output {
         added: &Rows,
     ) -> Result<Self, Error> {
         let earlier =
-            numbering::end(rows.files.iter().chain(&added.files).map(|(own, _)| &own.file));
+            numbering::end(rows.files.iter().chain(&added.files).map(|(staged, _)| &staged.file));
         let id = numbering::new_file(&planner.scope, &rows.layout.key, earlier, Writer::Statement)?;
         Self::new(planner, table, rows, &rows.layout, id)
     }

@@ -134,11 +134,11 @@ impl WriteStatement {
     }
 
     /// Fails unless the statement has this many parameters.
-    pub fn require_parameters(&self, given: usize) -> Result<(), Error> {
+    pub fn require_parameters(&self, supplied: usize) -> Result<(), Error> {
         match self.parameter_count() {
-            wanted if wanted == given => Ok(()),
+            wanted if wanted == supplied => Ok(()),
             wanted => Err(invalid(format!(
-                "the statement has {wanted} parameters, but {given} values were given"
+                "the statement has {wanted} parameters, but {supplied} values were given"
             ))),
         }
     }

@@ -105,12 +105,12 @@ impl WriteStatement {
             "select" | "with" => table::select_into(sql)?.map(Write::CreateTable),
             verb if DEFINITIONS.contains(&verb) => syntax::read(sql, definition)?,
             verb => {
-                let found = MAINTENANCE.into_iter().find(|own| own.eq_ignore_ascii_case(verb));
-                found.map(Write::Maintenance)
+                let command = MAINTENANCE.into_iter().find(|command| command.eq_ignore_ascii_case(verb));
+                command.map(Write::Maintenance)
             }
         };
         let statement = write.map(Self);
-        if statement.as_ref().is_some_and(|own| !own.changes_access()) {
+        if statement.as_ref().is_some_and(|write| !write.changes_access()) {
             check_length(sql)?;
         }
         Ok(statement)

@@ -31,9 +31,9 @@ pub(crate) fn probes(scope: &Scope, statement: &WriteStatement) -> Result<Vec<Sq
     for (at, part) in parts.enumerate() {
         let with = change.with.clause(&definitions[..at]);
         match part {
-            Main::Table(own) => {
-                queries.extend(of_table(scope, own, &with)?);
-                queries.extend(returning::described(own).map(|sql| compose!("{} {}", &with, sql)));
+            Main::Table(table_change) => {
+                queries.extend(of_table(scope, table_change, &with)?);
+                queries.extend(returning::described(table_change).map(|sql| compose!("{} {}", &with, sql)));
             }
             Main::Query(sql) if at == definitions.len() => {
                 queries.push(compose!("{} {}", with, sql))
@@ -46,9 +46,9 @@ pub(crate) fn probes(scope: &Scope, statement: &WriteStatement) -> Result<Vec<Sq
 
 fn of_table(scope: &Scope, change: &TableChange, with: &Fragment) -> Result<Vec<Fragment>, Error> {
     let (schema, name) = change.name.split(&scope.slug)?;
-    let found = scope.view_named(schema.or(scope.listed_schema_of(name)?), name)?;
+    let saved = scope.view_named(schema.or(scope.listed_schema_of(name)?), name)?;
     // Running the statement reports the error.
-    let Some((key, table)) = found.and_then(|(key, view)| Some((key, view.as_table()?.clone())))
+    let Some((key, table)) = saved.and_then(|(key, view)| Some((key, view.as_table()?.clone())))
     else {
         return Ok(Vec::new());
     };

@@ -48,9 +48,9 @@ pub(super) fn writing(scope: &Scope) -> Result<Planner, Error> {
     scope.hidden = RESTRICTED.into();
     scope.search = search(None);
     scope.views.is_writing = true;
-    let own = Arc::make_mut(&mut scope.session_settings);
-    own.is_postgres = false;
-    own.settings.retain(|name, _| name != "search_path");
+    let session = Arc::make_mut(&mut scope.session_settings);
+    session.is_postgres = false;
+    session.settings.retain(|name, _| name != "search_path");
     Planner::of(&scope)
 }
 
@@ -187,9 +187,9 @@ pub(super) async fn plan_stored(
         let planned = caller.with_empty_marts()?.plan_statement(sql).await?;
         for (layer, name) in catalog::tables_read(planned.plan())? {
             let is_table = views.all.get(&name).is_some_and(|view| view.is_table());
-            let found =
+            let definition =
                 caller.scope.definition(layer, days::base(layer, &name))?.filter(|_| !is_table);
-            let Some((pack, mart)) = found else { continue };
+            let Some((pack, mart)) = definition else { continue };
             if caller.scope.is_required(&pack, &mart)? {
                 host.refresh(caller.scope.tenant, layer, mart.name.clone()).await?;
             }

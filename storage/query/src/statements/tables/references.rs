@@ -25,7 +25,7 @@ use crate::statements::syntax::ViewName;
 /// Fails if a foreign key has lost the constraint that it referenced before.
 pub(super) fn require_targets(before: &Views, after: &Views) -> Result<(), Error> {
     for Reference { name, id, child, parent, .. } in before.references() {
-        if after.constraint(&id).is_some_and(|own| after.has_ended(own.constraint)) {
+        if after.constraint(&id).is_some_and(|located| after.has_ended(located.constraint)) {
             let message = format!("foreign key {name} of {child} depends on {parent}; use CASCADE");
             return Err(invalid(message).because(REFERENCED, &[]));
         }
@@ -84,12 +84,12 @@ impl Execution<'_> {
             let Some(table) = view.as_table_mut().map(|table| &mut table.definition) else {
                 continue;
             };
-            table.named.retain(|_, own| !self.views.has_ended(&own.constraint));
-            table.constraints.retain(|own| !self.views.has_ended(own));
+            table.named.retain(|_, named| !self.views.has_ended(&named.constraint));
+            table.constraints.retain(|constraint| !self.views.has_ended(constraint));
             let name = free_name(&stem, |name| match table.named.get(name) {
-                Some(own) => {
-                    own.constraint != constraint
-                        || own.options.without_restrict() != options.without_restrict()
+                Some(named) => {
+                    named.constraint != constraint
+                        || named.options.without_restrict() != options.without_restrict()
                 }
                 None => new.name.is_none() && table.has_name(name),
             });
@@ -103,7 +103,7 @@ impl Execution<'_> {
             let id = Uuid::new_v4().simple().to_string();
             let is_primary = matches!(new.rule, Rule::Primary);
             if is_primary
-                && table.named.values().any(|own| own.is_primary && own.constraint != constraint)
+                && table.named.values().any(|named| named.is_primary && named.constraint != constraint)
             {
                 return Err(exists("the primary key of", key));
             }
@@ -140,10 +140,10 @@ impl Execution<'_> {
         for name in columns.iter().map(|sql| canonical(sql).concat()) {
             child.position(&name).ok_or_else(|| no_column(key, &name))?;
         }
-        for own in parent.definition.named.values() {
-            let Constraint::Unique(parts) = &own.constraint else { continue };
+        for named in parent.definition.named.values() {
+            let Constraint::Unique(parts) = &named.constraint else { continue };
             let listed =
-                if referenced.is_empty() && own.is_primary { parts.as_slice() } else { referenced };
+                if referenced.is_empty() && named.is_primary { parts.as_slice() } else { referenced };
             if listed.len() == columns.len() && same_key(parts, listed) {
                 if has_action && parts.iter().any(|sql| column_named(sql).is_none()) {
                     return Err(invalid("a foreign key with an action must reference columns"));
@@ -154,7 +154,7 @@ impl Execution<'_> {
                 });
                 return Ok(Constraint::Foreign {
                     columns: ordered.collect(),
-                    target: own.id.clone(),
+                    target: named.id.clone(),
                 });
             }
         }
@@ -162,7 +162,7 @@ impl Execution<'_> {
     }
 
     pub(super) fn require_constraint(&self, key: &str, name: &str) -> Result<(), Error> {
-        match self.views.all[key].table_definition().is_some_and(|own| own.named.contains_key(name))
+        match self.views.all[key].table_definition().is_some_and(|definition| definition.named.contains_key(name))
         {
             true => Ok(()),
             false => {
@@ -222,7 +222,7 @@ fn affected(before: &Views, after: &Views) -> Vec<Reference> {
         })
     };
     let mut all = after.references();
-    all.retain(|own| !is_unchanged(&own.child) || !is_unchanged(&own.parent));
+    all.retain(|reference| !is_unchanged(&reference.child) || !is_unchanged(&reference.parent));
     all
 }
 
@@ -237,13 +237,13 @@ async fn verify(
 ) -> Result<(), Error> {
     let Reference { child, columns, parent, referenced, .. } = reference;
     let planner = queries::in_utc(&planner.among(views.clone()).scope)?;
-    let Some((own, target)) = views.table(child).zip(views.table(parent)) else { return Ok(()) };
+    let Some((child_table, target)) = views.table(child).zip(views.table(parent)) else { return Ok(()) };
     let is_same = |old: &Reference| old.id == reference.id && old.parent == *parent;
-    let loses_keys = target.rows().is_some_and(|rows| rows.base.iter().any(|own| own.loses_keys));
+    let loses_keys = target.rows().is_some_and(|rows| rows.base.iter().any(|base| base.loses_keys));
     // A foreign key that the transaction has added can rely on uncommitted keys, whose loss leaves
     // no trace.
     let is_valid = (if loses_keys { committed } else { before }).references().iter().any(is_same)
-        && [(child, own), (parent, target)]
+        && [(child, child_table), (parent, target)]
             .iter()
             .all(|(key, view)| view.rows().is_none_or(|rows| rows.continues(key)));
     let whole = format!("gold.{}", quote::identifier(child));
@@ -252,16 +252,16 @@ async fn verify(
         let Some(lost) = rows.deleted(&Vec::from_iter(used)).boxed().await? else {
             return require_parents(&planner, reference, &whole, None).await;
         };
-        let all = Rows::of(&planner.scope, &rows.host, child, own)?;
+        let all = Rows::of(&planner.scope, &rows.host, child, child_table)?;
         let mut planner = planner.clone();
         let near = all.referenced_by(&lost, &[(columns, referenced)])?;
-        let from = queries::show_as(&mut planner, "referencing", own.with_rows(near))?;
+        let from = queries::show_as(&mut planner, "referencing", child_table.with_rows(near))?;
         let kept = rows.sharing_keys(&lost, std::slice::from_ref(referenced))?;
         queries::show(&mut planner, parent, target.with_rows(kept))?;
         let lost = queries::show_as(&mut planner, "lost", target.with_rows(lost))?;
         require_parents(&planner, reference, &from, Some(&lost)).await?;
     }
-    match own.rows() {
+    match child_table.rows() {
         // All rows of a new or replaced table are added ones.
         Some(rows) if is_valid || rows.base.is_none() => {
             if !rows.has_added() {
@@ -272,7 +272,7 @@ async fn verify(
             let all = Rows::of(&planner.scope, &rows.host, parent, target)?;
             let near = all.referenced_by(&new, &[(referenced, columns)])?;
             queries::show(&mut planner, parent, target.with_rows(near))?;
-            let from = queries::show_as(&mut planner, "added", own.with_rows(new))?;
+            let from = queries::show_as(&mut planner, "added", child_table.with_rows(new))?;
             require_parents(&planner, reference, &from, None).await
         }
         None if is_valid => Ok(()),

@@ -65,7 +65,7 @@ pub(super) fn described(change: &TableChange) -> Option<Fragment> {
 /// Does the same for a whole statement.
 pub(super) fn described_statement(change: &Change) -> Option<Fragment> {
     let query = match &change.main {
-        Main::Table(own) => described(own)?,
+        Main::Table(table_change) => described(table_change)?,
         Main::Query(sql) => sql.clone(),
     };
     Some(compose!("{} {}", change.with.clause(&with::described(&change.with)), query))
@@ -95,7 +95,7 @@ pub(super) async fn collect(
     let mut bytes = 0;
     let mut result = reader.run(planned).await?;
     while let Some(rows) = result.try_next().await? {
-        let sizes = rows.columns().iter().map(|own| own.to_data().get_slice_memory_size());
+        let sizes = rows.columns().iter().map(|column| column.to_data().get_slice_memory_size());
         bytes += sizes.flatten().sum::<usize>();
         if bytes > MAX_RESULT_BYTES {
             let message = format!(
@@ -112,9 +112,9 @@ pub(super) async fn collect(
 /// Gives a result the types of its description. Numbers keep their scale, which a statement can
 /// have increased.
 pub(super) fn as_described(result: &Returned, described: &Schema) -> Result<Returned, Error> {
-    let fields = result.schema.fields().iter().zip(described.fields()).map(|(own, described)| {
-        let keeps_scale = own.data_type().is_decimal() && described.data_type().is_decimal();
-        Arc::clone(if keeps_scale { own } else { described })
+    let fields = result.schema.fields().iter().zip(described.fields()).map(|(actual, described)| {
+        let keeps_scale = actual.data_type().is_decimal() && described.data_type().is_decimal();
+        Arc::clone(if keeps_scale { actual } else { described })
     });
     let schema = Arc::new(Schema::new(fields.collect::<Vec<_>>()));
     let batches = result.batches.iter().map(|rows| conform_in_order(rows, &schema));
@@ -153,14 +153,14 @@ pub(crate) struct Holder<'a> {
 impl Holder<'_> {
     /// Adds rows of the changed table. After the values of the other relations, `carried` can have
     /// numbers that order the rows.
-    pub async fn add(&mut self, own: &RecordBatch, carried: &[ArrayRef]) -> Result<(), Error> {
-        let count = own.num_rows();
+    pub async fn add(&mut self, table_rows: &RecordBatch, carried: &[ArrayRef]) -> Result<(), Error> {
+        let count = table_rows.num_rows();
         let mut carried = carried.iter().cloned();
         let mut all = Vec::new();
         for (at, edit) in self.tables.iter().enumerate() {
             let names = edit.table.columns.iter().filter(|(name, _)| name != ADDRESS);
             let values = names.filter_map(|(name, _)| match at {
-                0 => own.column_by_name(name).cloned(),
+                0 => table_rows.column_by_name(name).cloned(),
                 _ => carried.next(),
             });
             all.push(values.collect::<Vec<_>>());
@@ -208,7 +208,7 @@ pub(super) fn query(
     names: &[String],
     is_ordered: bool,
 ) -> Fragment {
-    let first = shown.first().map(|own| format!("{}.{ADDRESS}", own.alias)).unwrap_or_default();
+    let first = shown.first().map(|relation| format!("{}.{ADDRESS}", relation.alias)).unwrap_or_default();
     let items =
         shown.iter().zip(names).enumerate().map(|(at, (Shown { alias, .. }, name))| match at {
             0 => format!("{name} AS {alias}"),

@@ -100,15 +100,15 @@ impl Steps<'_> {
         compose!("{} FROM {}", select(self.with, values), from)
     }
 
-    /// Updates or deletes the rows that `from` returns under the name `own`.
+    /// Updates or deletes the rows that `from` returns under the name `qualifier`.
     fn replace(
         &self,
         set: Option<&Assignments>,
-        own: &str,
+        qualifier: &str,
         from: &Fragment,
         carried: &[String],
     ) -> Result<Step, Error> {
-        let column = |name: &str| format!("{own}.{}", quote::identifier(name));
+        let column = |name: &str| format!("{qualifier}.{}", quote::identifier(name));
         let kind = if set.is_some() { Kind::Update } else { Kind::Delete };
         let mut step = Step { kind, carried: carried.len(), ..Step::default() };
         if set.is_some() || self.change.returning.is_some() {
@@ -122,8 +122,8 @@ impl Steps<'_> {
         let mut values = Vec::new();
         let mut stored = Vec::new();
         for (at, name) in step.columns.iter().enumerate() {
-            let given = targets.iter().position(|target| target == name).zip(set);
-            if let Some(value) = given.map(|(at, set)| &set.values[at]) {
+            let assignment = targets.iter().position(|target| target == name).zip(set);
+            if let Some(value) = assignment.map(|(at, set)| &set.values[at]) {
                 if !is_default(value) {
                     self.table.require_assignable(name)?;
                 }
@@ -148,13 +148,13 @@ impl Steps<'_> {
     }
 
     /// Inserts a row for each row of `from` that passes `filter`.
-    fn add(&self, given: &Assignments, from: &Fragment, filter: Fragment) -> Result<Step, Error> {
-        let targets = self.table.targets(&given.columns, given.values.len())?;
+    fn add(&self, assignments: &Assignments, from: &Fragment, filter: Fragment) -> Result<Step, Error> {
+        let targets = self.table.targets(&assignments.columns, assignments.values.len())?;
         let mut columns = Vec::new();
         let mut values = Vec::new();
-        for (name, value) in targets.into_iter().zip(&given.values) {
-            if !is_default(value) && !given.overriding.discards(self.table, &name) {
-                given.overriding.admit(self.table, &name)?;
+        for (name, value) in targets.into_iter().zip(&assignments.values) {
+            if !is_default(value) && !assignments.overriding.discards(self.table, &name) {
+                assignments.overriding.admit(self.table, &name)?;
                 values.push(assigned(self.table, &name, value));
                 columns.push(name);
             }
@@ -169,10 +169,10 @@ impl Steps<'_> {
         Ok(Step { sql, columns, origin: Some(origin), ..Step::default() })
     }
 
-    /// Inserts the rows of a query, whose columns are the values of `given`.
-    pub fn insert(&self, given: &Assignments, sql: &Fragment) -> Result<Step, Error> {
-        let names = Fragment::join(given.values.iter().cloned(), ", ");
-        self.add(given, &compose!("({}) AS v ({})", sql, names), Fragment::default())
+    /// Inserts the rows of a query, whose columns are the values of `assignments`.
+    pub fn insert(&self, assignments: &Assignments, sql: &Fragment) -> Result<Step, Error> {
+        let names = Fragment::join(assignments.values.iter().cloned(), ", ");
+        self.add(assignments, &compose!("({}) AS v ({})", sql, names), Fragment::default())
     }
 
     pub fn modify(&self, clause: &Clause) -> Result<Step, Error> {
@@ -189,7 +189,7 @@ impl Steps<'_> {
         all: &[(Match, Clause)],
     ) -> Result<Vec<Step>, Error> {
         let target = self.relation();
-        let own = self.qualifier();
+        let qualifier = self.qualifier();
         let mut steps = Vec::new();
         let absent =
             |from: Fragment| compose!("AND NOT EXISTS (SELECT 1 FROM {} WHERE ({}))", from, on);
@@ -212,9 +212,9 @@ impl Steps<'_> {
             };
             let step = match &clause.effect {
                 Effect::Nothing => continue,
-                Effect::Delete => self.replace(None, &own, &from, &[])?,
-                Effect::Update(set) => self.replace(Some(set), &own, &from, &[])?,
-                Effect::Insert(given) => self.add(given, &from, absent(Fragment::from(&target)))?,
+                Effect::Delete => self.replace(None, &qualifier, &from, &[])?,
+                Effect::Update(set) => self.replace(Some(set), &qualifier, &from, &[])?,
+                Effect::Insert(assignments) => self.add(assignments, &from, absent(Fragment::from(&target)))?,
             };
             steps.push(Step { is_strict: true, ..step });
         }
@@ -234,15 +234,15 @@ impl Steps<'_> {
         let keyed = |table: &str, key: &[String]| {
             let mut items = columns.clone();
             items
-                .extend(Some(quote::identifier(self.address)).filter(|own| !columns.contains(own)));
+                .extend(Some(quote::identifier(self.address)).filter(|address| !columns.contains(address)));
             items.extend(
                 key.iter().enumerate().map(|(at, sql)| format!("{sql} AS lakewright_key_{at}")),
             );
             format!("(SELECT {} FROM {table})", items.join(", "))
         };
-        let matched = |own: &str, first: usize, width: usize| {
+        let matched = |qualifier: &str, first: usize, width: usize| {
             let pairs = (first..first + width)
-                .map(|at| format!("{own}.lakewright_key_{at} = excluded.lakewright_key_{at}"));
+                .map(|at| format!("{qualifier}.lakewright_key_{at} = excluded.lakewright_key_{at}"));
             pairs.collect::<Vec<_>>().join(" AND ")
         };
         let parts = keys.concat();
@@ -274,11 +274,11 @@ impl Steps<'_> {
             ..Step::default()
         }];
         if let Clause { effect: Effect::Update(set), condition } = &conflict.clause {
-            let own = self.change.short_name();
-            let on = matched(&own, 0, keys.first().map_or(0, Vec::len));
-            let join = format!("{old} AS {own} JOIN {new} AS excluded ON {on}");
+            let qualifier = self.change.short_name();
+            let on = matched(&qualifier, 0, keys.first().map_or(0, Vec::len));
+            let join = format!("{old} AS {qualifier} JOIN {new} AS excluded ON {on}");
             let from = compose!("{} WHERE ({})", join, condition);
-            steps.push(Step { is_strict: true, ..self.replace(Some(set), &own, &from, &carried)? });
+            steps.push(Step { is_strict: true, ..self.replace(Some(set), &qualifier, &from, &carried)? });
         }
         Ok(steps)
     }
@@ -296,11 +296,11 @@ pub(super) fn arbiters(
     if let Some(name) = &conflict.constraint {
         let named = table.definition.named.get(name);
         let mut listed = views.constraints_of(key).named.into_iter();
-        match (named.map(|own| &own.constraint), listed.find(|own| own.name == *name)) {
+        match (named.map(|named| &named.constraint), listed.find(|listed| listed.name == *name)) {
             (Some(Constraint::Unique(key)), _) => wanted = vec![key.clone()],
             // The catalog invents the names of the constraints that early releases stored.
-            (None, Some(own)) => {
-                if let ConstraintKind::Unique(columns) = own.kind {
+            (None, Some(invented)) => {
+                if let ConstraintKind::Unique(columns) = invented.kind {
                     wanted = vec![columns.iter().map(|name| quote::identifier(name)).collect()];
                 }
             }

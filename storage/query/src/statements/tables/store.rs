@@ -149,11 +149,11 @@ pub(super) async fn store_table(
         None => numbering::first_unused(&planner.scope, key)?,
     };
     let staged =
-        |part: &Part| rows.files.iter().map(|own| &own.0).find(|own| own.file.id == part.file.id);
+        |part: &Part| rows.files.iter().map(|entry| &entry.0).find(|staged_file| staged_file.file.id == part.file.id);
     let (fitting, mut copied): (Vec<Part>, Vec<Part>) =
         parts.into_iter().partition(|part| match staged(part) {
-            Some(own) => {
-                layout.admits(&own.layout)
+            Some(staged_file) => {
+                layout.admits(&staged_file.layout)
                     && part.deleted.is_empty()
                     && (is_incremental || is_alone)
                     && numbering::of_file(&part.file).start >= lowest
@@ -165,11 +165,11 @@ pub(super) async fn store_table(
     copied.extend(merged);
     copied.retain(|part| part.rows() > 0);
     copied.sort_by_key(|part| (staged(part).is_some(), numbering::of_file(&part.file).start));
-    let mut files: Vec<DataFile> = kept.iter().filter_map(staged).map(|own| own.keep()).collect();
+    let mut files: Vec<DataFile> = kept.iter().filter_map(staged).map(|staged_file| staged_file.keep()).collect();
     // Readers find a build by its files, so it needs one even without rows. The same holds for the
     // highest `ctid`, above which the next file starts.
     let last = numbering::end(kept.iter().map(|part| &part.file));
-    let loses_last = last < numbering::end(committed.iter().map(|own| &own.file));
+    let loses_last = last < numbering::end(committed.iter().map(|part| &part.file));
     let needs_file = kept.is_empty() || loses_last || copied.len() + rows.buffer.len() > 0;
     let file = async {
         match needs_file {
@@ -285,11 +285,11 @@ async fn copy(
 }
 
 /// Omits the table itself, and all dropped inputs but one, which erasures need to see.
-fn lasting_inputs(scope: &Scope, all: &[GoldInput], own: TableId) -> Result<Vec<GoldInput>, Error> {
+fn lasting_inputs(scope: &Scope, all: &[GoldInput], target: TableId) -> Result<Vec<GoldInput>, Error> {
     let view = scope.catalog.view();
     let mut kept = Vec::new();
     let mut dropped = None;
-    for input in all.iter().filter(|input| input.table != own).cloned() {
+    for input in all.iter().filter(|input| input.table != target).cloned() {
         match input.is_table() && view.get::<TableIds>(&input.table)?.is_none() {
             true => dropped = Some(input),
             false => kept.push(input),

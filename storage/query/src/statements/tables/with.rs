@@ -91,9 +91,9 @@ impl Execution<'_> {
                 }
                 // Each part that reads it must get the same rows.
                 Main::Query(sql) => {
-                    let own = [all.as_slice(), &[Some(item.defined_as(sql))]].concat();
+                    let visible = [all.as_slice(), &[Some(item.defined_as(sql))]].concat();
                     let name = quote::identifier(&item.name);
-                    compose!("{} SELECT * FROM {}", with.clause(&own), name)
+                    compose!("{} SELECT * FROM {}", with.clause(&visible), name)
                 }
                 Main::Table(change) => {
                     let clause = with.clause(&all);
@@ -124,12 +124,12 @@ impl Execution<'_> {
         parts: &Parts,
     ) -> Result<(SavedTable, String), Error> {
         let described = returning::described(change);
-        let Some((mut rows, mut sql)) = result.rows().map(|own| Rows::clone(own)).zip(described)
+        let Some((mut rows, mut sql)) = result.rows().map(|rows| Rows::clone(rows)).zip(described)
         else {
             return Ok((result, String::new()));
         };
         let (key, before) = self.table(&change.name)?;
-        let table = parts.changed.get(&key).map_or(before, |own| own.table.clone());
+        let table = parts.changed.get(&key).map_or(before, |changed| changed.table.clone());
         let table = table.with_rows(self.rows_of(&key, &table)?);
         let source = lineage::of(&self.reader, &table).await?.without_readers_of(&key);
         let clause = match &change.action {
@@ -137,7 +137,7 @@ impl Execution<'_> {
             _ => None,
         };
         let may_be_gone = change.others().is_some()
-            || clause.is_some_and(|own| matches!(own.effect, Effect::Delete));
+            || clause.is_some_and(|clause| matches!(clause.effect, Effect::Delete));
         if may_be_gone {
             // An erasure lists the tables that have read one which no longer exists.
             let version = self.reader.scope.version;
@@ -156,9 +156,9 @@ impl Execution<'_> {
         let sql = queries::qualified(&self.reader, &sql.printed(), self.by).boxed().await?;
         let mut planner = queries::writing(&self.reader.scope)?;
         queries::show(&mut planner, &key, table)?;
-        let own = rows.layout.key.clone();
+        let rows_key = rows.layout.key.clone();
         let columns = names.iter().cloned().zip(names.clone());
-        lineage::remember(&mut rows.lineage, &planner, &own, sql.clone(), columns.collect())
+        lineage::remember(&mut rows.lineage, &planner, &rows_key, sql.clone(), columns.collect())
             .boxed()
             .await?;
         Ok((result.with_rows(rows), sql))

@@ -25,11 +25,11 @@ pub(crate) struct Entered(HashMap<(Entrance, SchemaRef), HashSet<Vec<ScalarValue
 impl Entered {
     /// Records rows, and returns those that are new.
     pub(crate) fn add(&mut self, entrance: Entrance, rows: &RecordBatch) -> Result<RecordBatch> {
-        let known = self.0.entry((entrance, rows.schema())).or_default();
+        let entered = self.0.entry((entrance, rows.schema())).or_default();
         let mut is_new = Vec::with_capacity(rows.num_rows());
         for row in 0..rows.num_rows() {
             let values = rows.columns().iter().map(|all| ScalarValue::try_from_array(all, row));
-            is_new.push(known.insert(values.collect::<Result<_>>()?));
+            is_new.push(entered.insert(values.collect::<Result<_>>()?));
         }
         Ok(filter_record_batch(rows, &BooleanArray::from(is_new))?)
     }

@@ -1,7 +1,7 @@
 //! Traces rows of a result to the Silver rows that produced them, through any marts in between.
 
 mod entered;
-pub(crate) mod found;
+pub(crate) mod collected;
 pub(crate) mod largest;
 pub(crate) mod sources;
 mod step;
@@ -31,7 +31,7 @@ use crate::planning::planner::Planner;
 use crate::planning::search::table::SearchTable;
 use crate::relations::marts::{self, days, stored_table};
 use entered::{Entered, Entrance};
-use found::{Found, TracedRows, is_silver_rows};
+use collected::{Collected, TracedRows, is_silver_rows};
 use largest::Largest;
 use step::{Rows, Search, Step, split, steps};
 
@@ -77,7 +77,7 @@ struct Trace {
     counts: bool,
     pending: VecDeque<(Arc<Query>, Step)>,
     entered: Entered,
-    found: Found,
+    collected: Collected,
     notices: BTreeSet<String>,
 }
 
@@ -158,14 +158,14 @@ impl Trace {
         let mut spare = COUNTING_QUERIES;
         while let Some((query, step)) = self.pending.pop_front() {
             if self.is_full() && (!self.counts || spare == 0) {
-                self.found.has_gaps = true;
+                self.collected.has_gaps = true;
                 break;
             }
             let (node, rows) = match step {
                 Step::Known(node, rows) => (node, Some(rows)),
                 Step::Search(_) if queries == MAX_QUERIES => {
                     self.notices.insert(format!("the trace stopped after {MAX_QUERIES} queries"));
-                    self.found.has_gaps = true;
+                    self.collected.has_gaps = true;
                     break;
                 }
                 Step::Search(search) => {
@@ -182,20 +182,20 @@ impl Trace {
             if let Some((layer, name)) = self.descend(&query, &node, &rows)?.filter(is_wanted) {
                 // Planning a mart costs too much for a count.
                 if self.is_full() {
-                    self.found.has_gaps = true;
+                    self.collected.has_gaps = true;
                     continue;
                 }
                 self.enter_mart(&query, (layer, &name), &node, &rows).await?;
             }
         }
         if self.counts && self.is_full() {
-            self.found.rank(&self.amounts);
+            self.collected.rank(&self.amounts);
         }
-        Ok(self.found.finish(self.limit, self.notices))
+        Ok(self.collected.finish(self.limit, self.notices))
     }
 
     fn is_full(&self) -> bool {
-        self.found.rows.len() > self.limit
+        self.collected.rows.len() > self.limit
     }
 
     fn check_ambiguity(&mut self, node: &LogicalPlan, rows: &Rows) {
@@ -284,8 +284,8 @@ impl Trace {
         // A subquery or a view may have renamed them.
         let (origins, _) = origins_of(input).map_err(|e| query_error(&e))?;
         by.retain(|at| {
-            let mut own = origins.get(search.columns[*at]).into_iter().flatten();
-            own.any(|origin| origin.role <= Role::Aggregation && is_amount(&origin.column))
+            let mut column_origins = origins.get(search.columns[*at]).into_iter().flatten();
+            column_origins.any(|origin| origin.role <= Role::Aggregation && is_amount(&origin.column))
         });
         Ok(by)
     }
@@ -305,12 +305,12 @@ impl Trace {
         }
         if largest.others > 0 {
             let which = if by.is_empty() { "first" } else { "largest" };
-            self.found.cuts.insert(format!(
+            self.collected.cuts.insert(format!(
                 "only the {which} {most} rows of an intermediate result were followed"
             ));
             match is_counted {
-                true => self.found.matched = self.found.matched.max(most + largest.others),
-                false => self.found.has_gaps = true,
+                true => self.collected.matched = self.collected.matched.max(most + largest.others),
+                false => self.collected.has_gaps = true,
             }
         }
         let Some(all) = largest.rows else { return Ok(None) };
@@ -348,7 +348,7 @@ impl Trace {
                         return Ok(Some((layer, name)));
                     }
                     Some((layer, name)) => {
-                        self.found.collect(
+                        self.collected.collect(
                             &query.through,
                             &format!("{layer}.{}", stored_table(layer, &name)),
                             &named(node, rows)?,

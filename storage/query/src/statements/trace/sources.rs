@@ -4,7 +4,7 @@ use arrow_array::RecordBatch;
 use lakewright_proto::{Error, boxed};
 
 use super::EXPLAINED_ROWS;
-use super::found::TracedRows;
+use super::collected::TracedRows;
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
 
@@ -30,7 +30,7 @@ pub(crate) async fn trace_largest(
     let mut first =
         super::trace_column(planner, planned, &largest, column, limit, false).await?.rows;
     all.rows.retain(|row| {
-        first.iter().all(|own| (&own.table, own.address) != (&row.table, row.address))
+        first.iter().all(|listed| (&listed.table, listed.address) != (&row.table, row.address))
     });
     first.append(&mut all.rows);
     first.truncate(limit);

@@ -254,13 +254,13 @@ fn grouped(aggregate: &Aggregate, rows: &Rows, used: &HashSet<String>) -> Result
 fn joined(node: &LogicalPlan, join: &Join, rows: &Rows) -> Result<Vec<Step>> {
     let side = |at: usize, is_optional: bool| -> Result<Step> {
         let input = node.inputs()[at];
-        let own = passed_on(node, rows, at);
-        let Some(any) = own.values().next().filter(|_| is_optional) else {
-            return Ok(known(input, own));
+        let passed = passed_on(node, rows, at);
+        let Some(any) = passed.values().next().filter(|_| is_optional) else {
+            return Ok(known(input, passed));
         };
         let is_matched =
-            own.values().try_fold(is_not_null(any)?, |mask, v| or(&mask, &is_not_null(v)?))?;
-        Ok(known(input, filtered(&own, &is_matched)?))
+            passed.values().try_fold(is_not_null(any)?, |mask, v| or(&mask, &is_not_null(v)?))?;
+        Ok(known(input, filtered(&passed, &is_matched)?))
     };
     // The generated periods of a metric scan its whole model, but contribute no rows.
     if join.left.schema().has_column_with_unqualified_name("__source") {

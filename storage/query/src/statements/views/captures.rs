@@ -20,14 +20,14 @@ async fn outer_columns(caller: &Planner, name: &str) -> Result<BTreeSet<String>,
     caller
         .run_on_query_pool(Box::pin(async move {
             let plan = planner.logical_plan(&view.sql).await?;
-            let mut found = BTreeSet::new();
+            let mut captured = BTreeSet::new();
             let walk = plan.apply_with_subqueries(|node| {
                 if let LogicalPlan::Subquery(subquery) = node {
-                    found.extend(subquery.outer_ref_columns.iter().map(ToString::to_string));
+                    captured.extend(subquery.outer_ref_columns.iter().map(ToString::to_string));
                 }
                 Ok(TreeNodeRecursion::Continue)
             });
-            walk.map(|_| found).map_err(|e| query_error(&e))
+            walk.map(|_| captured).map_err(|e| query_error(&e))
         }))
         .await
 }

@@ -272,8 +272,8 @@ pub(super) async fn output_names(
         };
         let fields = plan.schema().fields();
         let names = fields.iter().enumerate().map(|(at, field)| {
-            let own = shown_name(field.name());
-            (own.to_owned(), written.name_at(at, fields.len()).unwrap_or(own).to_owned())
+            let query_name = shown_name(field.name());
+            (query_name.to_owned(), written.name_at(at, fields.len()).unwrap_or(query_name).to_owned())
         });
         Ok(names.collect())
     };
@@ -294,7 +294,7 @@ fn checking(planner: &Planner, views: Views, name: &str) -> Result<Planner, Erro
     }
     let columns = views.all.get(name).into_iter().flat_map(|view| &view.columns);
     let mut reserved = columns.filter(|(column, _)| match views.project {
-        Some(_) => gold_columns().iter().any(|own| own.name() == column),
+        Some(_) => gold_columns().iter().any(|system_column| system_column.name() == column),
         None => column.starts_with('_') && column != "_extra",
     });
     if let Some((column, _)) = reserved.next().filter(|_| is_materialized) {
@@ -330,13 +330,13 @@ fn named_relations(
     if !matches!(statement, DfStatement::Statement(s) if matches!(**s, Statement::Query(_))) {
         return Err(invalid("a view must be defined by a query"));
     }
-    let mut found = BTreeSet::new();
+    let mut reads = BTreeSet::new();
     let mut scope = planner.scope.clone();
     scope.search = search(first);
     for named in planner.state.resolve_table_references(statement).map_err(|e| query_error(&e))? {
         let schema = named.schema().or(scope.listed_schema_of(named.table())?);
         if let Some((key, _)) = scope.view_named(schema, named.table())? {
-            found.insert(format!("gold.{key}"));
+            reads.insert(format!("gold.{key}"));
             continue;
         }
         let table = base(named.table());
@@ -344,9 +344,9 @@ fn named_relations(
             Some(schema) => schema,
             None => planner.scope.layer_of(table, first)?.unwrap_or(Layer::Gold).as_str(),
         };
-        found.insert(format!("{schema}.{table}"));
+        reads.insert(format!("{schema}.{table}"));
     }
-    Ok(found)
+    Ok(reads)
 }
 
 /// Gold comes first on the search path, so a view with a table's name would redirect the

@@ -72,7 +72,7 @@ impl DeclaredView {
 
     /// Returns the key under which the view is stored.
     pub fn key(&self) -> String {
-        self.schema.as_ref().map_or_else(|| self.name.clone(), |own| key(Some(own), &self.name))
+        self.schema.as_ref().map_or_else(|| self.name.clone(), |schema| key(Some(schema), &self.name))
     }
 
     /// Removes what surrounds the query, such as a final semicolon, as `CREATE VIEW` does.
@@ -87,7 +87,7 @@ impl DeclaredView {
     fn unplanned(&self, old: Option<&SavedRelation>, by: &Author) -> Result<SavedView, Error> {
         if old.is_some_and(SavedRelation::is_table) {
             return Err(Error::new(ErrorCode::AlreadyExists, "a table has this name"));
-        } else if let Some(schema) = self.schema.as_ref().filter(|own| *own != "gold") {
+        } else if let Some(schema) = self.schema.as_ref().filter(|schema| *schema != "gold") {
             require_own_schema(schema)?;
         }
         let is_known =
@@ -106,9 +106,9 @@ impl DeclaredView {
     /// Returns whether only the columns that `new` will get can differ from those of `old`.
     fn agrees(&self, key: &str, old: &SavedView, new: &SavedView) -> bool {
         let stored = Self::of(key, old);
-        let own = own_columns(old);
+        let stored_columns = own_columns(old);
         (self.columns.is_empty() || self.columns == stored.columns)
-            && (self.query_columns.is_empty() || self.query_columns == own)
+            && (self.query_columns.is_empty() || self.query_columns == stored_columns)
             && Self::of(key, new)
                 == Self { columns: Vec::new(), query_columns: Vec::new(), ..stored }
     }
@@ -122,7 +122,7 @@ fn require_own_schema(schema: &str) -> Result<(), Error> {
 }
 
 fn own_columns(view: &SavedView) -> Vec<String> {
-    view.names().map(|(own, _)| own.clone()).collect()
+    view.names().map(|(query_name, _)| query_name.clone()).collect()
 }
 
 /// Returns whether a view's columns may differ from those that its query alone would give.
@@ -160,7 +160,7 @@ async fn has_same_columns(
     let Ok(names) = check::output_names(planner, views, key, view).await else { return false };
     let named = names.iter().enumerate();
     named
-        .map(|(at, (own, shown))| (own, declared.columns.get(at).unwrap_or(shown)))
+        .map(|(at, (query_name, shown))| (query_name, declared.columns.get(at).unwrap_or(shown)))
         .eq(view.names())
 }
 
@@ -206,7 +206,7 @@ pub(crate) async fn declare(
     by: &Author,
 ) -> Result<Vec<(String, Error)>, Error> {
     views.all.retain(|key, _| !wanted.dropped.contains(key));
-    if !wanted.schemas.is_empty() || wanted.views.values().any(|own| own.schema.is_some()) {
+    if !wanted.schemas.is_empty() || wanted.views.values().any(|view| view.schema.is_some()) {
         views.project.get_or_insert_default();
     }
     // A view can read one that is declared later, so all names must exist before any is resolved.
@@ -264,7 +264,7 @@ pub(crate) async fn declare(
         match result {
             Err(e) if e.code == ErrorCode::Unavailable => return Err(e),
             Ok(()) if is_changed => {
-                next.project.iter_mut().for_each(|own| _ = own.replaceable.remove(&key));
+                next.project.iter_mut().for_each(|project| _ = project.replaceable.remove(&key));
                 changed.insert(format!("gold.{key}"));
                 *views = next;
             }
@@ -289,16 +289,16 @@ async fn define(
     declared: &DeclaredView,
     by: &Author,
 ) -> Result<(), Error> {
-    let own = &declared.query_columns;
+    let query_columns = &declared.query_columns;
     let listed = declared.columns.as_slice();
-    edit::define(planner, views, (key, view), if own.is_empty() { listed } else { &[] }, by)
+    edit::define(planner, views, (key, view), if query_columns.is_empty() { listed } else { &[] }, by)
         .await?;
     let Some(mut view) = views.view(key).cloned() else { return Ok(()) };
-    if !own.is_empty() {
-        let names = listed.iter().chain(own.iter().skip(listed.len())).cloned().collect();
-        view = edit::with_columns(view, own.clone(), names)?;
+    if !query_columns.is_empty() {
+        let names = listed.iter().chain(query_columns.iter().skip(listed.len())).cloned().collect();
+        view = edit::with_columns(view, query_columns.clone(), names)?;
     }
-    let is_missing = |column: &&String| view.columns.iter().all(|(own, _)| own != *column);
+    let is_missing = |column: &&String| view.columns.iter().all(|(query_name, _)| query_name != *column);
     if let Some(column) = view.comments.keys().find(is_missing) {
         return Err(invalid(format!("it has a comment on column {column}, which does not exist")));
     }

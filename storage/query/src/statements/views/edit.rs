@@ -121,9 +121,9 @@ pub(crate) async fn define(
         // As in a mart, `*` omits the day of another mart's build.
         names.retain(|(column, _)| column != DAY_COLUMN);
     }
-    let (own, shown): (Vec<_>, Vec<_>) = names.into_iter().unzip();
+    let (query_columns, shown): (Vec<_>, Vec<_>) = names.into_iter().unzip();
     let listed: Vec<_> = listed.iter().chain(shown.iter().skip(listed.len())).cloned().collect();
-    views.put(name, with_columns(view, own, listed)?);
+    views.put(name, with_columns(view, query_columns, listed)?);
     Ok(())
 }
 
@@ -203,17 +203,17 @@ impl Views {
 /// Names a view's columns.
 pub(super) fn with_columns(
     mut view: SavedView,
-    own: Vec<String>,
+    query_columns: Vec<String>,
     names: Vec<String>,
 ) -> Result<SavedView, Error> {
-    if own.is_empty() {
+    if query_columns.is_empty() {
         return Err(invalid("a view must have at least one column"));
     }
-    if names.len() > own.len() {
+    if names.len() > query_columns.len() {
         let listed = names.len();
-        let own = own.len();
+        let returned = query_columns.len();
         return Err(invalid(format!(
-            "the view names {listed} columns, but its query returns {own}"
+            "the view names {listed} columns, but its query returns {returned}"
         )));
     }
     let mut seen = BTreeSet::new();
@@ -222,7 +222,7 @@ pub(super) fn with_columns(
             "column {twice} is specified more than once; rename it with AS"
         )));
     }
-    view.renamed_from = if names == own { Vec::new() } else { own };
+    view.renamed_from = if names == query_columns { Vec::new() } else { query_columns };
     view.columns = names.into_iter().map(|name| (name, String::new())).collect();
     Ok(view)
 }

@@ -55,7 +55,7 @@ impl ViewChange {
     pub(crate) fn records(&self) -> Result<RecordChange, Error> {
         let old = self.old.records.as_deref();
         let mut change = RecordChange {
-            definitions: old.map(|own| own.versions.definitions),
+            definitions: old.map(|records| records.versions.definitions),
             masks: self.footprint.masks.clone(),
             ..RecordChange::default()
         };
@@ -63,9 +63,9 @@ impl ViewChange {
         let mut bytes = 0;
         for (key, table) in self.views.all.iter().filter(|(_, view)| view.is_table()) {
             let record = self.record_of(key);
-            kept.extend(record.map(|own| own.id));
+            kept.extend(record.map(|record| record.id));
             let is_same = |other: &Arc<SavedRelation>| Arc::ptr_eq(other, table) || other == table;
-            if record.is_some_and(|own| is_same(&own.table)) {
+            if record.is_some_and(|record| is_same(&record.table)) {
                 continue;
             }
             let definition =
@@ -74,7 +74,7 @@ impl ViewChange {
             if !self.old.all.get(key).is_some_and(is_same) {
                 bytes += definition.len();
             }
-            let id = record.map_or_else(TableId::generate, |own| own.id);
+            let id = record.map_or_else(TableId::generate, |record| record.id);
             change.stored.push(TableRecord { id, key: key.clone(), definition, version: 0 });
         }
         if bytes > MAX_CHANGED_BYTES {
@@ -84,8 +84,8 @@ impl ViewChange {
             );
             return Err(Error::new(ErrorCode::ResourceExhausted, message));
         }
-        let stored: BTreeSet<TableId> = change.stored.iter().map(|own| own.id).collect();
-        for (key, Record { id, version, .. }) in old.iter().flat_map(|own| &own.by_key) {
+        let stored: BTreeSet<TableId> = change.stored.iter().map(|table| table.id).collect();
+        for (key, Record { id, version, .. }) in old.iter().flat_map(|records| &records.by_key) {
             if !kept.contains(id) {
                 change.removed.push(*id);
             }

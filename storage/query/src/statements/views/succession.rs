@@ -25,20 +25,20 @@ impl Views {
         let mut all = BTreeMap::new();
         for (key, view) in &self.all {
             let sources = self.sources(key);
-            let mut found = Definition::default();
+            let mut definition = Definition::default();
             let read = sources.iter().filter_map(|name| self.all.get(name.strip_prefix("gold.")?));
-            for own in read.chain([view]) {
-                match own.as_ref() {
+            for relation in read.chain([view]) {
+                match relation.as_ref() {
                     SavedRelation::Table(table) => {
                         let TableDefinition { query, revision, .. } = &table.definition;
-                        found.revisions.push(revision.clone());
-                        found.queries.push(query.as_ref().unwrap_or(revision).clone());
+                        definition.revisions.push(revision.clone());
+                        definition.queries.push(query.as_ref().unwrap_or(revision).clone());
                     }
-                    SavedRelation::View(view) => found.queries.push(Exposure::digest(&view.sql)),
+                    SavedRelation::View(view) => definition.queries.push(Exposure::digest(&view.sql)),
                 }
             }
             let (schema, name) = view.address(key);
-            all.insert(format!("{schema}.{name}"), found);
+            all.insert(format!("{schema}.{name}"), definition);
         }
         all
     }

@@ -28,8 +28,8 @@ enum Kind {
 }
 
 impl Kind {
-    fn of(own: &DataType) -> Option<Self> {
-        match own {
+    fn of(data_type: &DataType) -> Option<Self> {
+        match data_type {
             DataType::Date32 | DataType::Date64 => Some(Self::Date),
             DataType::Timestamp(_, None) => Some(Self::Local),
             DataType::Timestamp(_, Some(_)) => Some(Self::Absolute),

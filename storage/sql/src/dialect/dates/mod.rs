@@ -93,8 +93,8 @@ fn rounded(e: &Cast, schema: &DFSchema) -> Option<Expr> {
         DataType::Timestamp(TimeUnit::Millisecond, zone) => (1_000, zone),
         _ => return None,
     };
-    let own = e.expr.get_type(schema).ok()?;
-    (own.is_string() || matches!(own, DataType::Timestamp(..))).then(|| {
+    let source_type = e.expr.get_type(schema).ok()?;
+    (source_type.is_string() || matches!(source_type, DataType::Timestamp(..))).then(|| {
         let micros = DataType::Timestamp(TimeUnit::Microsecond, zone.clone());
         let args = vec![cast(Expr::clone(&e.expr), micros), lit(step)];
         cast(rounding().call(args), e.field.data_type().clone())
@@ -135,12 +135,12 @@ pub(super) fn bound_infinities(expr: &mut Expr, schema: &DFSchema) -> bool {
         Expr::Between(e) => vec![e.expr.as_mut(), e.low.as_mut(), e.high.as_mut()],
         _ => return false,
     };
-    let has_time = operands.iter().any(|e| e.get_type(schema).is_ok_and(|own| is_time(&own)));
+    let has_time = operands.iter().any(|e| e.get_type(schema).is_ok_and(|data_type| is_time(&data_type)));
     has_time && operands.into_iter().map(bound_infinity).fold(false, |a, b| a | b)
 }
 
-fn is_time(own: &DataType) -> bool {
-    matches!(own, DataType::Date32 | DataType::Timestamp(..))
+fn is_time(data_type: &DataType) -> bool {
+    matches!(data_type, DataType::Date32 | DataType::Timestamp(..))
 }
 
 fn bound_infinity(value: &mut Expr) -> bool {

@@ -20,7 +20,7 @@ pub(super) fn ends_with_cast(tokens: &[TokenWithSpan], open: Option<&usize>) -> 
     let in_cast = ["CAST", "TRY_CAST"].iter().any(|word| suffix(before, word).is_some());
     let mut last = significant(tokens).rev().take(MAX_TYPE_TOKENS);
     let start =
-        last.find(|(_, own)| **own == Token::DoubleColon || in_cast && is_any(own, &["AS"]));
+        last.find(|(_, token)| **token == Token::DoubleColon || in_cast && is_any(token, &["AS"]));
     start.is_some_and(|(at, _)| {
         let written = tokens[at + 1..].to_vec();
         let mut parser = Parser::new(&GenericDialect).with_tokens_with_locations(written);

@@ -31,9 +31,9 @@ impl<'a> Original<'a> {
         let is_significant =
             |at: &usize| !matches!(parser.token_at(*at).token, Token::Whitespace(_));
         // The tokens that `adapt` inserts have no place in the text.
-        let span = |at: usize| Some(parser.token_at(at).span).filter(|own| *own != Span::empty());
+        let span = |at: usize| Some(parser.token_at(at).span).filter(|span| *span != Span::empty());
         let start = tokens.clone().find(is_significant).and_then(|first| match span(first) {
-            Some(own) => Some(own.start),
+            Some(first_span) => Some(first_span.start),
             None => (0..first).rev().find_map(span).map(|before| before.end),
         });
         let end = tokens.rev().filter(is_significant).find_map(span).map(|last| last.end);
@@ -41,8 +41,8 @@ impl<'a> Original<'a> {
     }
 
     fn offset(&self, wanted: Location) -> usize {
-        let known = Some(self.last.get()).filter(|(at, _)| *at <= wanted);
-        let (mut at, mut offset) = known.unwrap_or((Location::new(1, 1), 0));
+        let checkpoint = Some(self.last.get()).filter(|(at, _)| *at <= wanted);
+        let (mut at, mut offset) = checkpoint.unwrap_or((Location::new(1, 1), 0));
         for next in self.sql[offset..].chars() {
             if at >= wanted {
                 break;

@@ -172,15 +172,15 @@ impl PartitionEvaluator for Frames {
             return segments.evaluate(values, parts);
         }
         let positions = values[1].as_primitive::<Int64Type>();
-        let [before, own, after] = parts;
-        let mut rows = before.chain(own).chain(after);
-        let found = match positions.is_valid(row).then(|| positions.value(row)) {
+        let [before, current, after] = parts;
+        let mut rows = before.chain(current).chain(after);
+        let source_row = match positions.is_valid(row).then(|| positions.value(row)) {
             None => None,
             Some(0) => return exec_err!("the position of nth_value must not be zero"),
             Some(n @ 1..) => rows.nth(n as usize - 1),
             Some(n) => rows.nth_back(n.unsigned_abs() as usize - 1),
         };
-        match found {
+        match source_row {
             Some(at) => ScalarValue::try_from_array(&values[0], at),
             None => ScalarValue::try_from(values[0].data_type()),
         }

@@ -33,7 +33,7 @@ impl Exclusion {
     }
 
     pub(super) fn from_clause(clause: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|known| known.clause() == clause)
+        Self::ALL.into_iter().find(|exclusion| exclusion.clause() == clause)
     }
 
     /// Returns the remaining parts of a row's frame in order. They may be empty.

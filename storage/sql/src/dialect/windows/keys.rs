@@ -44,20 +44,20 @@ pub(super) fn adapt(params: &mut WindowFunctionParams, schema: &DFSchema) -> DfR
     Ok(())
 }
 
-fn is_supported(own: &DataType) -> bool {
-    own.is_numeric()
-        || own.is_string()
-        || matches!(own, DataType::Boolean | DataType::Date32 | DataType::Timestamp(..))
+fn is_supported(data_type: &DataType) -> bool {
+    data_type.is_numeric()
+        || data_type.is_string()
+        || matches!(data_type, DataType::Boolean | DataType::Date32 | DataType::Timestamp(..))
 }
 
 /// Returns a key whose type represents the offsets exactly, and converts them to its unit.
-fn with_offsets(key: Expr, own: &DataType, offsets: Vec<&mut String>) -> DfResult<Expr> {
+fn with_offsets(key: Expr, key_type: &DataType, offsets: Vec<&mut String>) -> DfResult<Expr> {
     if offsets.iter().any(|offset| micros(offset).is_ok_and(|length| length < 0)) {
         return plan_err!("the offset of a window frame must not be negative");
     }
     let has_hours = offsets.iter().any(|offset| micros(offset).is_ok_and(|n| n % DAY != 0));
     let is_interval = offsets.iter().all(|offset| offset.parse::<f64>().is_err());
-    let length = match own {
+    let length = match key_type {
         DataType::Time32(_) | DataType::Time64(_) if is_interval => {
             cast(key, DataType::Time64(TimeUnit::Microsecond))
         }
@@ -79,10 +79,10 @@ fn with_offsets(key: Expr, own: &DataType, offsets: Vec<&mut String>) -> DfResul
         DataType::Decimal256(_, scale) => {
             return Ok(cast(key, DataType::Decimal256(76, 20.max(*scale))));
         }
-        _ if own.is_numeric() || own.is_null() => return Ok(key),
+        _ if key_type.is_numeric() || key_type.is_null() => return Ok(key),
         _ => {
             return plan_err!(
-                "RANGE with the offset {} is not supported for type {own}; use a number for a \
+                "RANGE with the offset {} is not supported for type {key_type}; use a number for a \
                  numeric key and an interval for a date or time",
                 offsets[0]
             );

@@ -49,17 +49,17 @@ pub(super) fn prepare(expr: Expr, schema: &DFSchema) -> DfResult<Transformed<Exp
 
 /// Widens the value of `lag` or `lead` if its type cannot hold the default.
 fn widen(value: &mut Expr, default: &mut Expr, schema: &DFSchema) -> DfResult<()> {
-    let own = value.get_type(schema)?;
+    let value_type = value.get_type(schema)?;
     let other = default.get_type(schema)?;
     let fits = default.as_literal().is_some_and(|default| {
-        default.cast_to(&own).and_then(|v| v.cast_to(&other)).is_ok_and(|v| v == *default)
+        default.cast_to(&value_type).and_then(|v| v.cast_to(&other)).is_ok_and(|v| v == *default)
     });
-    let common = match (&own, &other) {
-        _ if fits || own == other => None,
+    let common = match (&value_type, &other) {
+        _ if fits || value_type == other => None,
         (DataType::Float64, _) | (DataType::Date32, DataType::Timestamp(..)) => {
-            Some(if own.is_floating() { own } else { other })
+            Some(if value_type.is_floating() { value_type } else { other })
         }
-        _ => binary_numeric_coercion(&own, &other),
+        _ => binary_numeric_coercion(&value_type, &other),
     };
     if let Some(common) = common {
         *value = cast(std::mem::take(value), common.clone());
@@ -77,9 +77,9 @@ pub(super) fn choose_evaluator(expr: Expr, schema: &DFSchema) -> DfResult<Transf
     let Expr::WindowFunction(mut call) = expr else { return Ok(Transformed::no(expr)) };
     let mut exclusion = Exclusion::NoOthers;
     call.params.partition_by.retain(|key| {
-        let found = string_literal(key).and_then(Exclusion::from_clause);
-        exclusion = found.unwrap_or(exclusion);
-        found.is_none()
+        let marked = string_literal(key).and_then(Exclusion::from_clause);
+        exclusion = marked.unwrap_or(exclusion);
+        marked.is_none()
     });
     let offsets = evaluator::local::Offsets::take(&mut call, schema);
     let excludes = exclusion != Exclusion::NoOthers || offsets.is_some();

@@ -68,8 +68,8 @@ impl VisitorMut for Scopes {
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<Self::Break> {
         let Expr::Function(call) = expr else { return ControlFlow::Continue(()) };
         let resolved = match (&call.over, self.0.last()) {
-            (Some(WindowType::NamedWindow(name)), Some(known)) => find(known, name),
-            (Some(WindowType::WindowSpec(own)), Some(known)) => extend(known, own),
+            (Some(WindowType::NamedWindow(name)), Some(windows)) => find(windows, name),
+            (Some(WindowType::WindowSpec(spec)), Some(windows)) => extend(windows, spec),
             _ => return ControlFlow::Continue(()),
         };
         flow(resolved.map(|window| call.over = Some(WindowType::WindowSpec(window))))
@@ -85,11 +85,11 @@ fn key(name: &Ident) -> String {
 }
 
 fn define(clause: &[NamedWindowDefinition]) -> DfResult<Windows> {
-    let mut known = Windows::new();
+    let mut windows = Windows::new();
     for NamedWindowDefinition(name, definition) in clause {
         let window = match definition {
-            NamedWindowExpr::NamedWindow(other) => find(&known, other)?,
-            NamedWindowExpr::WindowSpec(own) => extend(&known, own)?,
+            NamedWindowExpr::NamedWindow(other) => find(&windows, other)?,
+            NamedWindowExpr::WindowSpec(spec) => extend(&windows, spec)?,
         };
         let nested = visit_expressions(&window, |part| match part {
             Expr::Function(call) if call.over.is_some() => ControlFlow::Break(()),
@@ -98,36 +98,36 @@ fn define(clause: &[NamedWindowDefinition]) -> DfResult<Windows> {
         if nested.is_break() {
             return plan_err!("window functions are not allowed in window definitions");
         }
-        if known.insert(key(name), window).is_some() {
+        if windows.insert(key(name), window).is_some() {
             return plan_err!("window {name} is already defined");
         }
     }
-    Ok(known)
+    Ok(windows)
 }
 
-fn find(known: &Windows, name: &Ident) -> DfResult<WindowSpec> {
-    let window = known.get(&key(name)).cloned();
+fn find(windows: &Windows, name: &Ident) -> DfResult<WindowSpec> {
+    let window = windows.get(&key(name)).cloned();
     window.ok_or_else(|| plan_datafusion_err!("window {name} does not exist"))
 }
 
 /// Combines a window with the one that it names.
-fn extend(known: &Windows, own: &WindowSpec) -> DfResult<WindowSpec> {
-    let Some(name) = &own.window_name else { return Ok(own.clone()) };
-    let mut window = find(known, name)?;
+fn extend(windows: &Windows, spec: &WindowSpec) -> DfResult<WindowSpec> {
+    let Some(name) = &spec.window_name else { return Ok(spec.clone()) };
+    let mut window = find(windows, name)?;
     let is_exclusion = |key: &Expr| match key {
         Expr::Nested(key) => literal(key).and_then(Exclusion::from_clause).is_some(),
         _ => false,
     };
     let conflicts = [
-        ("PARTITION BY clause", !own.partition_by.iter().all(is_exclusion)),
-        ("ORDER BY clause", !own.order_by.is_empty() && !window.order_by.is_empty()),
-        ("frame", own.window_frame.is_some() && window.window_frame.is_some()),
+        ("PARTITION BY clause", !spec.partition_by.iter().all(is_exclusion)),
+        ("ORDER BY clause", !spec.order_by.is_empty() && !window.order_by.is_empty()),
+        ("frame", spec.window_frame.is_some() && window.window_frame.is_some()),
     ];
     if let Some((part, _)) = conflicts.iter().find(|(_, conflicts)| *conflicts) {
         return plan_err!("cannot override the {part} of window {name}");
     }
-    window.partition_by.extend_from_slice(&own.partition_by);
-    window.order_by.extend_from_slice(&own.order_by);
-    window.window_frame = window.window_frame.or_else(|| own.window_frame.clone());
+    window.partition_by.extend_from_slice(&spec.partition_by);
+    window.order_by.extend_from_slice(&spec.order_by);
+    window.window_frame = window.window_frame.or_else(|| spec.window_frame.clone());
     Ok(window)
 }

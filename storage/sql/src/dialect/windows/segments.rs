@@ -43,12 +43,12 @@ impl Segments {
     ) -> DfResult<ScalarValue> {
         // The operator drops and appends rows between batches, which changes their positions.
         let is_known =
-            |known: &Vec<ArrayRef>| known.iter().zip(columns).all(|(a, b)| Arc::ptr_eq(a, b));
+            |cached: &Vec<ArrayRef>| cached.iter().zip(columns).all(|(a, b)| Arc::ptr_eq(a, b));
         if !self.levels.first().is_some_and(is_known) {
             self.levels = vec![columns.to_vec()];
             self.last = None;
         }
-        if let Some((_, value)) = self.last.as_ref().filter(|(known, _)| *known == parts) {
+        if let Some((_, value)) = self.last.as_ref().filter(|(cached_parts, _)| *cached_parts == parts) {
             return Ok(value.clone());
         }
         let mut total = self.aggregate.create_accumulator()?;

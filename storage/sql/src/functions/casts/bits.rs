@@ -17,12 +17,12 @@ use crate::scalar::{Fails, ResultType, Scalar, expect_arguments};
 /// Takes a text, the length of the bit string and the width of the integer.
 pub(crate) const BITS_TO_INTEGER: Scalar = Scalar {
     name: "bits_to_integer",
-    coerce: |given| match given.first() {
+    coerce: |types| match types.first() {
         // PostgreSQL takes the bits of a number, not those that its digits spell.
         Some(of) if !of.is_string() && !of.is_null() => {
             plan_err!("only text can be cast to a bit string")
         }
-        _ => expect_arguments("bits_to_integer", given, 3, &[Utf8, Int64, Int64]),
+        _ => expect_arguments("bits_to_integer", types, 3, &[Utf8, Int64, Int64]),
     },
     returns: |_| Int64,
     sql_type: ResultType::OfResult,

@@ -14,7 +14,7 @@ use crate::scalar::{Fails, ResultType, Scalar, expect_arguments};
 /// The cast of a string to `bytea`.
 pub(crate) const PARSE_BYTES: Scalar = Scalar {
     name: "byteain",
-    coerce: |given| expect_arguments("byteain", given, 1, &[Utf8]),
+    coerce: |types| expect_arguments("byteain", types, 1, &[Utf8]),
     returns: |_| Binary,
     sql_type: ResultType::OfResult,
     fails: Fails::ForAny,
@@ -27,9 +27,9 @@ pub(crate) const PARSE_BYTES: Scalar = Scalar {
 /// Replaces DataFusion's function, which accepts only strings.
 pub(crate) const OCTET_LENGTH: Scalar = Scalar {
     name: "octet_length",
-    coerce: |given| {
-        let of = if given.iter().any(|own| own.is_binary()) { Binary } else { Utf8 };
-        expect_arguments("octet_length", given, 1, &[of])
+    coerce: |types| {
+        let of = if types.iter().any(|data_type| data_type.is_binary()) { Binary } else { Utf8 };
+        expect_arguments("octet_length", types, 1, &[of])
     },
     returns: |_| Int32,
     sql_type: ResultType::Integer,

@@ -133,8 +133,8 @@ pub(crate) fn convert(values: &ArrayRef, to: &DataType) -> DfResult<ArrayRef> {
     }
 }
 
-fn in_micros(own: &DataType) -> DataType {
-    match own {
+fn in_micros(data_type: &DataType) -> DataType {
+    match data_type {
         Timestamp(_, zone) => Timestamp(Microsecond, zone.clone()),
         Time32(_) | Time64(_) => Time64(Microsecond),
         _ => Duration(Microsecond),
@@ -154,7 +154,7 @@ pub(crate) fn micros(values: &ArrayRef) -> DfResult<Int64Array> {
                 i64::try_from(length(span) / 1_000).map_err(|_| timestamp_out_of_range())
             })
         }
-        own => numbers(&checked(values, &in_micros(own))?),
+        data_type => numbers(&checked(values, &in_micros(data_type))?),
     }
 }
 
@@ -190,8 +190,8 @@ fn parse(texts: &ArrayRef, to: &DataType) -> DfResult<ArrayRef> {
 
 /// Uses Arrow's faster parser for the strings that it reads correctly.
 fn parse_times(texts: &ArrayRef, to: &DataType, ignores_zone: bool) -> DfResult<ArrayRef> {
-    let known = cast(&cast(texts, to)?, &Int64)?;
-    let known = known.as_primitive::<Int64Type>();
+    let arrow_values = cast(&cast(texts, to)?, &Int64)?;
+    let arrow_values = arrow_values.as_primitive::<Int64Type>();
     let strings = RowStrings::new(texts);
     let default_zone = Zone::of(to)?.unwrap_or(Zone::Fixed(0));
     let read = |text: &str| {
@@ -213,10 +213,10 @@ fn parse_times(texts: &ArrayRef, to: &DataType, ignores_zone: bool) -> DfResult<
     };
     let numbers = build::<i64>(texts.len(), &mut |row| {
         let Some(text) = strings.at(row) else { return Ok(None) };
-        let known = known.is_valid(row).then(|| known.value(row));
+        let arrow_value = arrow_values.is_valid(row).then(|| arrow_values.value(row));
         let has_zone = || !text.bytes().skip(11).all(|b| b.is_ascii_digit() || b":.Z".contains(&b));
         let value =
-            known.filter(|_| !(ignores_zone && has_zone())).or_else(|| read(text)).or(known);
+            arrow_value.filter(|_| !(ignores_zone && has_zone())).or_else(|| read(text)).or(arrow_value);
         if value.is_none() {
             checked(&texts.slice(row, 1), to)?;
             return Err(timestamp_out_of_range());

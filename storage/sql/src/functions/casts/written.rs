@@ -26,7 +26,7 @@ impl Written {
         let mut month = None;
         let mut words: Vec<&str> = text.rsplit(|c: char| c == ',' || c.is_whitespace()).collect();
         while let Some(word) = words.pop() {
-            let is = |known: &str| word.eq_ignore_ascii_case(known);
+            let is = |keyword: &str| word.eq_ignore_ascii_case(keyword);
             let numeric = word.find(|c: char| !c.is_ascii_digit() && !":.".contains(c));
             let (head, tail) = word.split_at(numeric.unwrap_or(word.len()));
             let parts = word.trim_end_matches('.').split(['-', '/', '.']);
@@ -76,8 +76,8 @@ fn is_number(text: &str) -> bool {
 }
 
 fn month_named(name: &str) -> Option<u32> {
-    let known = name.parse::<Month>().ok().map(|month| month.number_from_month());
-    known.or_else(|| name.eq_ignore_ascii_case("sept").then_some(9))
+    let month_number = name.parse::<Month>().ok().map(|month| month.number_from_month());
+    month_number.or_else(|| name.eq_ignore_ascii_case("sept").then_some(9))
 }
 
 fn clock(parts: &[&str]) -> Option<i64> {

@@ -9,7 +9,7 @@ const NEVER: &str = "[a&&b]";
 
 /// Returns a copy of the pattern for each such alternative, in which the earlier ones cannot match.
 pub(in crate::functions) fn variants(pattern: &str) -> Vec<String> {
-    let mut found = Vec::new();
+    let mut variants = Vec::new();
     let mut sets = 0;
     let mut rest = pattern.char_indices();
     // For each open group, the start of each alternative.
@@ -30,26 +30,26 @@ pub(in crate::functions) fn variants(pattern: &str) -> Vec<String> {
             '*' | '+' | '?' | '}' if rest.as_str().starts_with('?') => return Vec::new(),
             '(' => groups.push(vec![at + 1]),
             ')' => drop(groups.pop()),
-            '|' if found.len() < MAX_VARIANTS => {
+            '|' if variants.len() < MAX_VARIANTS => {
                 let Some(starts) = groups.last_mut() else { break };
-                let own = prefix(rest.as_str());
+                let next_prefix = prefix(rest.as_str());
                 let is_hidden = starts.iter().rev().take(MAX_COMPARED).any(|start| {
                     prefix(&pattern[*start..])
                         .iter()
-                        .zip(own)
+                        .zip(next_prefix)
                         .all(|(a, b)| a.eq_ignore_ascii_case(b))
                 });
                 starts.push(at + 1);
                 if is_hidden {
                     let mut variant = pattern.to_owned();
                     starts[1..].iter().rev().for_each(|start| variant.insert_str(start - 1, NEVER));
-                    found.push(variant);
+                    variants.push(variant);
                 }
             }
             _ => {}
         }
     }
-    found
+    variants
 }
 
 /// Returns the letters and digits with which every match of an alternative begins.

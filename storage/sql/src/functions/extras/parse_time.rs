@@ -46,13 +46,13 @@ enum Item {
 fn work(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     let texts = RowStrings::new(&columns[0]);
     let patterns = RowStrings::new(&columns[1]);
-    let mut known = ("", Vec::new());
+    let mut cached = ("", Vec::new());
     let times = (0..rows).map(|row| {
         let Some((text, pattern)) = texts.at(row).zip(patterns.at(row)) else { return Ok(None) };
-        if pattern != known.0 {
-            known = (pattern, items(pattern));
+        if pattern != cached.0 {
+            cached = (pattern, items(pattern));
         }
-        parse(text, &known.1).map(Some).ok_or_else(|| {
+        parse(text, &cached.1).map(Some).ok_or_else(|| {
             exec_datafusion_err!(
                 "cannot read {text:?} as a date or time with the pattern {pattern:?}"
             )
@@ -63,9 +63,9 @@ fn work(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
 
 /// Removes a prefix, ignoring case. Returns whether it was present.
 fn skip(rest: &mut &str, prefix: &str) -> bool {
-    let found = rest.get(..prefix.len()).is_some_and(|own| own.eq_ignore_ascii_case(prefix));
-    *rest = &rest[if found { prefix.len() } else { 0 }..];
-    found
+    let has_prefix = rest.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix));
+    *rest = &rest[if has_prefix { prefix.len() } else { 0 }..];
+    has_prefix
 }
 
 fn items(mut pattern: &str) -> Vec<Item> {
@@ -114,10 +114,10 @@ fn parse(mut text: &str, items: &[Item]) -> Option<String> {
 
 fn digits<'a>(text: &mut &'a str, limit: usize) -> &'a str {
     let all = text.trim_start();
-    let (found, rest) =
+    let (digits, rest) =
         all.split_at(all.bytes().take(limit).take_while(u8::is_ascii_digit).count());
     *text = rest;
-    found
+    digits
 }
 
 #[derive(Default)]

@@ -43,7 +43,7 @@ fn convert(replacement: &str, pattern: Option<&str>, last: &mut Compiled) -> Opt
     let Some(pattern) = pattern.filter(|_| names(replacement).next().is_some()) else {
         return Some(without_group_zero(replacement));
     };
-    last.take_if(|(known, _)| known.as_str() != pattern);
+    last.take_if(|(cached_pattern, _)| cached_pattern.as_str() != pattern);
     let (_, regex) = last.get_or_insert_with(|| (pattern.to_owned(), compile(pattern)));
     let regex = regex.as_ref()?;
     if names(replacement).all(|name| group(name, regex).is_none()) {

@@ -18,7 +18,7 @@ macro_rules! matching {
     ($name:expr, $types:expr, $flags:expr, $result:ty, $body:expr) => {
         Scalar {
             name: $name,
-            coerce: |given| expect_arguments($name, given, 2, &$types),
+            coerce: |types| expect_arguments($name, types, 2, &$types),
             returns: |_| <$result as Output>::data_type(),
             sql_type: ResultType::OfResult,
             fails: Fails::ForParameters,
@@ -43,7 +43,7 @@ pub(super) const FUNCTIONS: [Scalar; 6] = [
         if pattern.is_global {
             return exec_err!("regexp_match does not support the flag 'g'; use regexp_matches");
         }
-        Ok(pattern.all(row.text(0), 0).next().map(|(_, found)| groups(&found)))
+        Ok(pattern.all(row.text(0), 0).next().map(|(_, captures)| groups(&captures)))
     }),
     matching!("regexp_match_list", [Utf8, Utf8, Utf8], 2, Vec<Option<Texts>>, match_list),
     matching!("regexp_split_to_array", [Utf8, Utf8, Utf8], 2, Texts, split),
@@ -62,7 +62,7 @@ impl Pattern {
         let regex = Self::compile(pattern, flags)?;
         let variants = variants(pattern)
             .iter()
-            .map(|own| Self::compile(own, flags))
+            .map(|variant| Self::compile(variant, flags))
             .collect::<DfResult<_>>()?;
         Ok(Self { regex, variants, is_global: flags.contains('g') })
     }
@@ -95,8 +95,8 @@ impl Pattern {
         // Where each variant matches next, so that it searches the text only once.
         let mut upcoming = vec![0; self.variants.len()];
         std::iter::from_fn(move || {
-            let mut found = self.regex.captures_at(text, start.take()?)?;
-            let mut whole = found.get(0)?;
+            let mut captures = self.regex.captures_at(text, start.take()?)?;
+            let mut whole = captures.get(0)?;
             let first = whole.start();
             for (variant, next) in
                 self.variants.iter().zip(&mut upcoming).filter(|(_, at)| **at <= first)
@@ -106,22 +106,22 @@ impl Pattern {
                 if let Some(longer) =
                     other.filter(|other| *next == first && other.end() > whole.end())
                 {
-                    found = variant.captures_at(text, first)?;
+                    captures = variant.captures_at(text, first)?;
                     whole = longer;
                 }
             }
             start = (whole.end() + usize::from(whole.is_empty())..=text.len())
                 .find(|at| text.is_char_boundary(*at));
-            Some((whole.range(), found))
+            Some((whole.range(), captures))
         })
     }
 }
 
 /// Returns the groups, or the whole match if there are none.
-fn groups(found: &Captures<'_>) -> Texts {
-    found
+fn groups(captures: &Captures<'_>) -> Texts {
+    captures
         .iter()
-        .skip(usize::from(found.len() > 1))
+        .skip(usize::from(captures.len() > 1))
         .map(|group| Some(group?.as_str().to_owned()))
         .collect()
 }
@@ -136,20 +136,20 @@ fn for_each_row<T: Output>(
     map_rows(columns, rows, &mut |row| {
         let source = row.text(1);
         let flags = row.text(flags);
-        let known = match last.take() {
-            Some(known) if known.0 == source && known.1 == flags => known,
+        let compiled = match last.take() {
+            Some(cached) if cached.0 == source && cached.1 == flags => cached,
             _ => (source.to_owned(), flags.to_owned(), Pattern::new(source, flags)?),
         };
-        body(row, &last.insert(known).2)
+        body(row, &last.insert(compiled).2)
     })
 }
 
 /// Returns an optional argument, counted from zero.
 fn index(row: Row<'_>, at: usize, first: i64) -> DfResult<usize> {
-    let given = row.integer(at).unwrap_or(first);
-    usize::try_from(given.saturating_sub(first)).map_err(|_| {
+    let position = row.integer(at).unwrap_or(first);
+    usize::try_from(position.saturating_sub(first)).map_err(|_| {
         exec_datafusion_err!(
-            "a position in a regular expression function must be at least {first}, but got {given}"
+            "a position in a regular expression function must be at least {first}, but got {position}"
         )
     })
 }
@@ -157,10 +157,10 @@ fn index(row: Row<'_>, at: usize, first: i64) -> DfResult<usize> {
 fn match_list(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<Vec<Option<Texts>>>> {
     let mut list = Vec::new();
     let mut bytes = 0;
-    for (_, found) in
+    for (_, captures) in
         pattern.all(row.text(0), 0).take(if pattern.is_global { usize::MAX } else { 1 })
     {
-        let groups = groups(&found);
+        let groups = groups(&captures);
         bytes += groups.bytes();
         check_size(bytes)?;
         list.push(Some(groups));
@@ -172,12 +172,12 @@ fn split(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<Texts>> {
     let text = row.text(0);
     let mut start = 0;
     let mut parts = Texts::new();
-    for (found, _) in pattern.all(text, 0) {
+    for (matched, _) in pattern.all(text, 0) {
         // An empty match does not split at either end or directly after another match.
-        if found.end > start && found.start < text.len() {
-            parts.push(text.get(start..found.start).map(str::to_owned));
+        if matched.end > start && matched.start < text.len() {
+            parts.push(text.get(start..matched.start).map(str::to_owned));
             check_size(size_of_val(parts.as_slice()))?;
-            start = found.end;
+            start = matched.end;
         }
     }
     parts.push(Some(text[start..].to_owned()));
@@ -187,9 +187,9 @@ fn split(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<Texts>> {
 fn substring(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<String>> {
     let occurrence = index(row, 3, 1)?;
     let group = index(row, 5, 0)?;
-    Ok(pattern.all(row.text(0), index(row, 2, 1)?).nth(occurrence).and_then(|(_, found)| {
-        let group = if found.len() == 1 && group == 1 { 0 } else { group };
-        Some(found.get(group)?.as_str().to_owned())
+    Ok(pattern.all(row.text(0), index(row, 2, 1)?).nth(occurrence).and_then(|(_, captures)| {
+        let group = if captures.len() == 1 && group == 1 { 0 } else { group };
+        Some(captures.get(group)?.as_str().to_owned())
     }))
 }
 
@@ -200,7 +200,7 @@ fn substitute(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<String>> {
     let text = row.text(0);
     let mut copied = 0;
     let mut out = String::new();
-    for (number, (whole, found)) in (1..).zip(pattern.all(text, index(row, 4, 1)?)) {
+    for (number, (whole, captures)) in (1..).zip(pattern.all(text, index(row, 4, 1)?)) {
         if number < occurrence {
             continue;
         }
@@ -211,7 +211,7 @@ fn substitute(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<String>> {
             match rest.next_if(|c| next == '\\' && matches!(c, '1'..='9' | '&' | '\\')) {
                 None | Some('\\') => out.push(next),
                 Some(group) => out.extend(
-                    found.get(group.to_digit(10).unwrap_or(0) as usize).map(|own| own.as_str()),
+                    captures.get(group.to_digit(10).unwrap_or(0) as usize).map(|capture| capture.as_str()),
                 ),
             }
             check_size(out.len())?;

@@ -129,8 +129,8 @@ fn pairs(values: &[&str]) -> DfResult<String> {
 }
 
 fn encode(values: &ArrayRef, shape: &Shape) -> DfResult<ArrayRef> {
-    let own = values.data_type();
-    match own {
+    let data_type = values.data_type();
+    match data_type {
         DataType::List(_) | DataType::LargeList(_) | DataType::FixedSizeList(..) => {
             let item = |item: Option<&str>| item.unwrap_or("null").to_owned();
             join_items(values, ['[', ']'], &|items| encode(items, shape), &item)
@@ -149,11 +149,11 @@ fn encode(values: &ArrayRef, shape: &Shape) -> DfResult<ArrayRef> {
         DataType::Boolean => Ok(arrow::compute::cast(values, &Utf8)?),
         _ => map_rows(&[to_text(values)?], values.len(), &mut |row| {
             let text = row.text(0);
-            Ok(Some(match own {
+            Ok(Some(match data_type {
                 _ if *shape == Shape::Jsonb => Node::read(text)?.to_jsonb()?,
                 _ if *shape == Shape::Json => Node::read(text).map(|_| text.to_owned())?,
                 // NaN and the infinities become strings.
-                _ if own.is_numeric() && text.ends_with(|c: char| c.is_ascii_digit()) => {
+                _ if data_type.is_numeric() && text.ends_with(|c: char| c.is_ascii_digit()) => {
                     text.into()
                 }
                 DataType::Timestamp(..) => {

@@ -107,8 +107,8 @@ fn rewrite_call(name: &str, function: &mut Function) -> Option<(Expr, bool)> {
         ("json_agg", 1) => call("json_from_items", vec![renamed(function, "array_agg")]),
         ("json_object_agg", 2) => {
             let mut pair = call("struct", Vec::new());
-            if let Expr::Function(Function { args: FunctionArguments::List(own), .. }) = &mut pair {
-                own.args.append(&mut list.args);
+            if let Expr::Function(Function { args: FunctionArguments::List(pair_list), .. }) = &mut pair {
+                pair_list.args.append(&mut list.args);
             }
             list.args.push(FunctionArg::Unnamed(FunctionArgExpr::Expr(pair)));
             call("json_from_pairs", vec![renamed(function, "array_agg")])

@@ -71,7 +71,7 @@ impl ExprPlanner for Arrows {
         use BinaryOperator::{Arrow, ArrowAt, AtArrow, LongArrow, Minus};
         if matches!(&e.op, BinaryOperator::Custom(name) if name == SUBSCRIPT) {
             match e.left.get_type(schema)? {
-                own if own.is_string() => e.op = Arrow,
+                data_type if data_type.is_string() => e.op = Arrow,
                 DataType::Map(..) | DataType::Struct(_) => {
                     return Ok(PlannerResult::Planned(get_field().call(vec![e.left, e.right])));
                 }

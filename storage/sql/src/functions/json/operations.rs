@@ -119,7 +119,7 @@ fn element(row: Row<'_>) -> DfResult<Option<String>> {
 }
 
 fn at_path(row: Row<'_>) -> DfResult<Option<String>> {
-    let found = row.texts(1).into_iter().try_fold(row.text(0), |text, step| {
+    let extracted = row.texts(1).into_iter().try_fold(row.text(0), |text, step| {
         let step = step?;
         match Node::read(text).ok()? {
             Node::Array(items) => Some(items[position(step.parse().ok()?, items.len())?]),
@@ -127,20 +127,20 @@ fn at_path(row: Row<'_>) -> DfResult<Option<String>> {
             Node::Scalar(_) => None,
         }
     });
-    Ok(found.map(str::to_owned))
+    Ok(extracted.map(str::to_owned))
 }
 
 fn has_key(node: &Node<'_>, key: &str) -> bool {
     match node {
         Node::Array(items) => items.iter().any(|item| are_equal(item, &quote(key))),
-        Node::Object(members) => members.iter().any(|(own, _)| own == key),
+        Node::Object(members) => members.iter().any(|(member_key, _)| member_key == key),
         Node::Scalar(value) => are_equal(value, &quote(key)),
     }
 }
 
 fn contains(whole: &str, part: &str, depth: usize) -> DfResult<bool> {
     let is_among = |candidates: &[&str], part: &str| {
-        let mut results = candidates.iter().map(|own| contains(own, part, depth + 1));
+        let mut results = candidates.iter().map(|element| contains(element, part, depth + 1));
         results.find(|result| !matches!(result, Ok(false))).unwrap_or(Ok(false))
     };
     match (Node::nested(whole, depth)?, Node::read(part)?) {
@@ -151,8 +151,8 @@ fn contains(whole: &str, part: &str, depth: usize) -> DfResult<bool> {
         }
         (Node::Object(members), Node::Object(wanted)) => {
             wanted.iter().try_fold(true, |all, (key, value)| {
-                let own = members.iter().rfind(|m| m.0 == *key).map(|m| m.1);
-                Ok(all && is_among(own.as_slice(), value)?)
+                let member = members.iter().rfind(|m| m.0 == *key).map(|m| m.1);
+                Ok(all && is_among(member.as_slice(), value)?)
             })
         }
         _ => Ok(false),
@@ -217,7 +217,7 @@ fn delete(row: Row<'_>) -> DfResult<Option<String>> {
     for key in row.texts(1).into_iter().flatten() {
         match &mut node {
             Node::Array(items) => items.retain(|item| !are_equal(item, &quote(&key))),
-            Node::Object(members) => members.retain(|(own, _)| *own != key),
+            Node::Object(members) => members.retain(|(member_key, _)| *member_key != key),
             Node::Scalar(_) => return exec_err!("cannot delete from a JSON scalar"),
         }
     }

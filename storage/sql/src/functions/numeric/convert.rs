@@ -43,8 +43,8 @@ pub(crate) const PARSE: Kernel =
     });
 
 /// Returns the fields inside a nested type.
-pub(crate) fn parts(own: &DataType) -> &[FieldRef] {
-    match own {
+pub(crate) fn parts(data_type: &DataType) -> &[FieldRef] {
+    match data_type {
         DataType::List(item)
         | DataType::LargeList(item)
         | DataType::FixedSizeList(item, _)

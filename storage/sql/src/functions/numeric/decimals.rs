@@ -78,7 +78,7 @@ pub(crate) const MIN_SCALE: Scalar = Scalar {
 
 fn one_number(types: &[DataType]) -> DfResult<Vec<DataType>> {
     match types {
-        [own] if own.is_numeric() => Ok(vec![own.clone()]),
+        [data_type] if data_type.is_numeric() => Ok(vec![data_type.clone()]),
         [DataType::Null] => Ok(vec![DataType::Int64]),
         _ => plan_err!("scale, min_scale and trim_scale require one number"),
     }
@@ -90,15 +90,15 @@ fn scales(column: &ArrayRef, of: fn(Number) -> Option<i32>) -> DfResult<ArrayRef
 }
 
 /// Returns the precision and scale of a decimal type, or of one that holds an integer type.
-pub(crate) fn dimensions(own: &DataType) -> Option<(i32, i32)> {
-    match *own {
+pub(crate) fn dimensions(data_type: &DataType) -> Option<(i32, i32)> {
+    match *data_type {
         DataType::Decimal32(precision, scale)
         | DataType::Decimal64(precision, scale)
         | DataType::Decimal128(precision, scale)
         | DataType::Decimal256(precision, scale) => Some((precision.into(), scale.into())),
         DataType::UInt64 => Some((20, 0)),
         DataType::Int64 => Some((19, 0)),
-        _ => own.is_integer().then_some((10, 0)),
+        _ => data_type.is_integer().then_some((10, 0)),
     }
 }
 

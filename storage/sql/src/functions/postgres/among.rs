@@ -31,13 +31,13 @@ pub(super) fn is_among() -> ScalarUDF {
 }
 
 fn coerce(types: &[DataType]) -> DfResult<Vec<DataType>> {
-    let [value, DataType::List(own) | DataType::LargeList(own) | DataType::FixedSizeList(own, _)] =
+    let [value, DataType::List(element) | DataType::LargeList(element) | DataType::FixedSizeList(element, _)] =
         types
     else {
         return plan_err!("ANY requires an array or a subquery");
     };
-    let Some(common) = comparison_coercion(value, own.data_type()) else {
-        return plan_err!("cannot compare {value} with array elements of type {}", own.data_type());
+    let Some(common) = comparison_coercion(value, element.data_type()) else {
+        return plan_err!("cannot compare {value} with array elements of type {}", element.data_type());
     };
     Ok(vec![common.clone(), DataType::new_list(common, true)])
 }
@@ -73,17 +73,17 @@ pub(in crate::functions) fn any_element(
     let values = take(values, &UInt64Array::from(of_value), None)?;
     let equal = test(&cast(&values, entries.data_type())?, &entries)?;
     let mut next = 0;
-    let found = (0..rows).map(|row| {
+    let answers = (0..rows).map(|row| {
         let list = at(lists, row);
         if lists.is_null(list) {
             return None;
         }
-        let mut own = next..next + lists.value_length(list) as usize;
-        next = own.end;
-        match own.clone().any(|entry| equal.is_valid(entry) && equal.value(entry)) {
+        let mut entries = next..next + lists.value_length(list) as usize;
+        next = entries.end;
+        match entries.clone().any(|entry| equal.is_valid(entry) && equal.value(entry)) {
             true => Some(true),
-            false => own.all(|entry| equal.is_valid(entry)).then_some(false),
+            false => entries.all(|entry| equal.is_valid(entry)).then_some(false),
         }
     });
-    Ok(Arc::new(found.collect::<BooleanArray>()))
+    Ok(Arc::new(answers.collect::<BooleanArray>()))
 }

@@ -235,10 +235,10 @@ fn rewrite_call(call: &mut Function) -> Option<Expr> {
 
 fn dedupe_sort_keys(call: &mut Function) {
     let once = |order: &mut Vec<OrderByExpr>| {
-        let mut known = Vec::new();
+        let mut seen = Vec::new();
         order.retain(|by| {
-            let is_new = !known.contains(&by.expr);
-            known.push(by.expr.clone());
+            let is_new = !seen.contains(&by.expr);
+            seen.push(by.expr.clone());
             is_new
         });
     };

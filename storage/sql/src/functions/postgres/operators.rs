@@ -47,7 +47,7 @@ impl ExprPlanner for Operators {
 }
 
 fn has_integer_type(value: &Expr, schema: &DFSchema) -> bool {
-    value.get_type(schema).is_ok_and(|own| own.is_integer())
+    value.get_type(schema).is_ok_and(|data_type| data_type.is_integer())
 }
 
 fn has_total(both: &RawBinaryExpr, schema: &DFSchema) -> bool {

@@ -88,13 +88,13 @@ impl Keys {
     fn replace(&mut self, key: &mut Expr) {
         let is_affected = |part: &Expr| {
             !matches!(part, Expr::Alias(_) | Expr::Column(_) | Expr::Literal(..))
-                && !part.get_type(self.input.schema()).is_ok_and(|own| own.is_string())
+                && !part.get_type(self.input.schema()).is_ok_and(|data_type| data_type.is_string())
         };
         if key.exists(|part| Ok(is_affected(part))).unwrap_or(true) {
-            let known = self.computed.iter().position(|known| known == key);
-            let column = Column::new_unqualified(name(known.unwrap_or(self.computed.len())));
+            let position = self.computed.iter().position(|computed| computed == key);
+            let column = Column::new_unqualified(name(position.unwrap_or(self.computed.len())));
             let value = std::mem::replace(key, Expr::Column(column));
-            if known.is_none() {
+            if position.is_none() {
                 self.computed.push(value);
             }
         }

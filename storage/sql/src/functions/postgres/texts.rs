@@ -96,9 +96,9 @@ impl FunctionRewrite for AsText {
 
 /// Returns whether this module formats the value's type.
 fn needs_formatting(value: &Expr, schema: &DFSchema) -> bool {
-    value.get_type(schema).is_ok_and(|own| {
+    value.get_type(schema).is_ok_and(|data_type| {
         matches!(
-            own,
+            data_type,
             DataType::Float32
                 | DataType::Float64
                 | DataType::Timestamp(..)
@@ -138,7 +138,7 @@ impl ScalarUDFImpl for Text {
 pub fn format_array(values: &ArrayRef) -> DfResult<ArrayRef> {
     let mut out = StringBuilder::with_capacity(values.len(), values.len() * 16);
     // Formats each non-null row.
-    let mut each = |write: &dyn Fn(&mut StringBuilder, usize) -> DfResult<()>| -> DfResult<()> {
+    let mut write_rows = |write: &dyn Fn(&mut StringBuilder, usize) -> DfResult<()>| -> DfResult<()> {
         for row in 0..values.len() {
             if values.is_null(row) {
                 out.append_null();
@@ -152,29 +152,29 @@ pub fn format_array(values: &ArrayRef) -> DfResult<ArrayRef> {
     match values.data_type() {
         DataType::Float64 => {
             let values = values.as_primitive::<Float64Type>();
-            each(&|out, row| write_float(out, &format!("{:e}", values.value(row)), 15))?;
+            write_rows(&|out, row| write_float(out, &format!("{:e}", values.value(row)), 15))?;
         }
         DataType::Float32 => {
             let values = values.as_primitive::<Float32Type>();
-            each(&|out, row| write_float(out, &format!("{:e}", values.value(row)), 6))?;
+            write_rows(&|out, row| write_float(out, &format!("{:e}", values.value(row)), 6))?;
         }
         DataType::Timestamp(_, zone) => {
             let zone: Option<Tz> = zone.as_deref().map(str::parse).transpose()?;
             let times = cast(values, &DataType::Timestamp(TimeUnit::Microsecond, None))?;
             let times = times.as_primitive::<TimestampMicrosecondType>();
-            each(&|out, row| write_timestamp(out, times.value(row), zone))?;
+            write_rows(&|out, row| write_timestamp(out, times.value(row), zone))?;
         }
         DataType::Duration(_) => {
             let spans = cast(values, &DataType::Duration(TimeUnit::Microsecond))?;
             let spans = spans.as_primitive::<DurationMicrosecondType>();
-            each(&|out, row| {
+            write_rows(&|out, row| {
                 write_interval(out, 0, spans.value(row) / DAY_US, spans.value(row) % DAY_US)
             })?;
         }
         DataType::Interval(_) => {
             let spans = cast(values, &DataType::Interval(IntervalUnit::MonthDayNano))?;
             let spans = spans.as_primitive::<IntervalMonthDayNanoType>();
-            each(&|out, row| {
+            write_rows(&|out, row| {
                 let value = spans.value(row);
                 write_interval(
                     out,

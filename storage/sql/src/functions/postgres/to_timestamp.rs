@@ -19,8 +19,8 @@ use crate::scalar::over_columns;
 
 /// Replaces DataFusion's `to_timestamp`.
 pub(super) fn register(registry: &mut dyn FunctionRegistry) -> DfResult<()> {
-    let known = registry.udf("to_timestamp")?;
-    registry.register_udf(Arc::new(Zoned(known).into())).map(drop)
+    let builtin = registry.udf("to_timestamp")?;
+    registry.register_udf(Arc::new(Zoned(builtin).into())).map(drop)
 }
 
 #[derive(Debug, PartialEq, Eq, Hash)]
@@ -62,13 +62,13 @@ impl ScalarUDFImpl for Zoned {
                 from_micros(&seconds.as_primitive::<Float64Type>().try_unary(micros)?, &promised)
             });
         }
-        let made = self.0.inner().invoke_with_args(args)?;
-        if made.data_type() == promised {
-            Ok(made)
+        let timestamps = self.0.inner().invoke_with_args(args)?;
+        if timestamps.data_type() == promised {
+            Ok(timestamps)
         } else {
             // The values are instants, which a direct cast would read as local times.
             let utc = DataType::Timestamp(TimeUnit::Nanosecond, Some("UTC".into()));
-            made.cast_to(&utc, None)?.cast_to(&promised, None)
+            timestamps.cast_to(&utc, None)?.cast_to(&promised, None)
         }
     }
 }

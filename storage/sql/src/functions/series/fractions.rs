@@ -20,7 +20,7 @@ const MAX_VALUES: usize = 1_000_000;
 
 /// Returns the type of a series that has a fractional argument.
 pub(super) fn common_type(types: &[DataType]) -> Option<DataType> {
-    let has_fraction = types.iter().any(|own| own.is_decimal() || own.is_floating());
+    let has_fraction = types.iter().any(|data_type| data_type.is_decimal() || data_type.is_floating());
     (has_fraction && matches!(types.len(), 2 | 3)).then_some(DataType::Decimal128(38, SCALE))
 }
 
@@ -50,11 +50,11 @@ pub(super) fn lists(columns: &[ArrayRef], rows: usize, has_end: bool) -> DfResul
 }
 
 pub(super) fn table(
-    given: &[ScalarValue],
-    own: &DataType,
+    arguments: &[ScalarValue],
+    data_type: &DataType,
     has_end: bool,
 ) -> DfResult<Arc<dyn TableProvider>> {
-    let columns = given.iter().map(|value| checked(&value.to_array()?, own));
+    let columns = arguments.iter().map(|value| checked(&value.to_array()?, data_type));
     let list = lists(&columns.collect::<DfResult<Vec<_>>>()?, 1, has_end)?;
     let rows = RecordBatch::try_from_iter([("value", list.as_list::<i32>().value(0))])?;
     Ok(Arc::new(MemTable::try_new(rows.schema(), vec![vec![rows]])?))

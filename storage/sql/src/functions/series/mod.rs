@@ -122,8 +122,8 @@ struct Series {
     signature: Signature,
 }
 
-fn is_time(own: &DataType) -> bool {
-    matches!(own, DataType::Timestamp(..) | DataType::Date32 | DataType::Date64)
+fn is_time(data_type: &DataType) -> bool {
+    matches!(data_type, DataType::Timestamp(..) | DataType::Date32 | DataType::Date64)
 }
 
 /// Returns the coerced argument types, or `None` for a series of integers.
@@ -134,7 +134,7 @@ fn coerce_args(types: &[DataType]) -> DfResult<Option<Vec<DataType>>> {
             .last()
             .is_some_and(|step| matches!(step, DataType::Interval(_) | DataType::Duration(_)));
     if !has_time {
-        return Ok(fractions::common_type(types).map(|own| vec![own; types.len()]));
+        return Ok(fractions::common_type(types).map(|common| vec![common; types.len()]));
     }
     let [end, _] = rest else {
         return plan_err!(
@@ -166,7 +166,7 @@ impl ScalarUDFImpl for Series {
             Ok(Some(coerced)) => Ok(coerced),
             Ok(None) => {
                 let fields: Vec<_> =
-                    types.iter().map(|own| Arc::new(Field::new("", own.clone(), true))).collect();
+                    types.iter().map(|data_type| Arc::new(Field::new("", data_type.clone(), true))).collect();
                 let coerced = datafusion::logical_expr::type_coercion::functions::fields_with_udf(
                     &fields,
                     self.inner.as_ref(),
@@ -201,9 +201,9 @@ impl ScalarUDFImpl for Series {
 
 impl Series {
     fn lists(&self, columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
-        let own = columns[0].data_type();
-        let zone = Zone::of(own)?;
-        let days = *own == DataType::Date32;
+        let data_type = columns[0].data_type();
+        let zone = Zone::of(data_type)?;
+        let days = *data_type == DataType::Date32;
         let at = |column: &ArrayRef, row: usize| {
             if days {
                 RowValues::<Date32Type>::new(column).at(row).map(|day| i64::from(day) * DAY_US)
@@ -214,7 +214,7 @@ impl Series {
         let steps = RowValues::<IntervalMonthDayNanoType>::new(&columns[2]);
         let mut values = Vec::new();
         let mut ends = vec![0_i32];
-        let mut known = NullBufferBuilder::new(rows);
+        let mut validity = NullBufferBuilder::new(rows);
         for row in 0..rows {
             let all = at(&columns[0], row).zip(at(&columns[1], row)).zip(steps.at(row));
             if let Some(((begin, end), step)) = all {
@@ -227,26 +227,26 @@ impl Series {
                     values.push(time?);
                 }
             }
-            known.append(all.is_some());
+            validity.append(all.is_some());
             ends.push(i32::try_from(values.len()).map_err(|_| too_long())?);
         }
         let times: ArrayRef = Arc::new(Times::from(values));
         let values = if days {
-            cast(&times, own)?
+            cast(&times, data_type)?
         } else {
             Arc::new(
                 times
                     .as_primitive::<TimestampMicrosecondType>()
                     .clone()
-                    .with_data_type(own.clone()),
+                    .with_data_type(data_type.clone()),
             )
         };
-        let field = Arc::new(Field::new_list_field(own.clone(), true));
+        let field = Arc::new(Field::new_list_field(data_type.clone(), true));
         Ok(Arc::new(ListArray::try_new(
             field,
             OffsetBuffer::new(ends.into()),
             values,
-            known.finish(),
+            validity.finish(),
         )?))
     }
 }
@@ -269,13 +269,13 @@ impl TableFunctionImpl for SeriesTable {
             [bounds @ .., Expr::Literal(ScalarValue::Boolean(_), _)] => (bounds, true),
             bounds => (bounds, false),
         };
-        let given: Option<Vec<ScalarValue>> = exprs
+        let arguments: Option<Vec<ScalarValue>> = exprs
             .iter()
             .map(|arg| if let Expr::Literal(v, _) = arg { Some(v.clone()) } else { None })
             .collect();
-        let types = given.iter().flatten().map(ScalarValue::data_type).collect::<Vec<_>>();
-        let (Some(given), Some(coerced)) =
-            (given, if types.is_empty() { None } else { coerce_args(&types)? })
+        let types = arguments.iter().flatten().map(ScalarValue::data_type).collect::<Vec<_>>();
+        let (Some(arguments), Some(coerced)) =
+            (arguments, if types.is_empty() { None } else { coerce_args(&types)? })
         else {
             // DataFusion accepts only 64-bit integers.
             let mut bounds = exprs.to_vec();
@@ -302,25 +302,25 @@ impl TableFunctionImpl for SeriesTable {
             });
         };
         if coerced[0].is_decimal() {
-            return fractions::table(&given, &coerced[0], self.has_end);
+            return fractions::table(&arguments, &coerced[0], self.has_end);
         }
         // The step between two dates may be shorter than a day.
-        let own =
+        let time_type =
             if coerced[0] == DataType::Date32 { as_time(&coerced[0])? } else { coerced[0].clone() };
         let typed = |value: &ScalarValue, to: &DataType| {
             ScalarValue::try_from_array(&convert(&value.to_array()?, to)?, 0)
         };
-        let number = |value: &ScalarValue| match typed(value, &own)?.cast_to(&DataType::Int64)? {
+        let number = |value: &ScalarValue| match typed(value, &time_type)?.cast_to(&DataType::Int64)? {
             ScalarValue::Int64(at) => Ok::<_, DataFusionError>(at),
             _ => Ok(None),
         };
-        let steps = match (number(&given[0])?, number(&given[1])?, typed(&given[2], &INTERVAL)?) {
+        let steps = match (number(&arguments[0])?, number(&arguments[1])?, typed(&arguments[2], &INTERVAL)?) {
             (Some(begin), Some(end), ScalarValue::IntervalMonthDayNano(Some(step))) => {
-                Some(Steps::new(begin, end, step, self.has_end, Zone::of(&own)?)?)
+                Some(Steps::new(begin, end, step, self.has_end, Zone::of(&time_type)?)?)
             }
             _ => None,
         };
-        let schema = Arc::new(Schema::new(vec![Field::new("value", own, false)]));
+        let schema = Arc::new(Schema::new(vec![Field::new("value", time_type, false)]));
         Ok(Arc::new(TimesTable { schema, steps }))
     }
 }

@@ -74,13 +74,13 @@ impl Series {
             }
             _ => return,
         };
-        let mut own = alias.clone().unwrap_or_else(|| table_alias(Ident::new(function)));
+        let mut series_alias = alias.clone().unwrap_or_else(|| table_alias(Ident::new(function)));
         let renames = alias.is_none() || is_passed_on && !self.used.contains(VALUE);
-        let name = normalize_ident(&own.name);
+        let name = normalize_ident(&series_alias.name);
         let is_needed = renames && self.used.contains(&name) || is_key(&name);
-        if is_needed && own.columns.is_empty() {
-            own.columns.push(TableAliasColumnDef { name: own.name.clone(), data_type: None });
-            *alias = Some(own);
+        if is_needed && series_alias.columns.is_empty() {
+            series_alias.columns.push(TableAliasColumnDef { name: series_alias.name.clone(), data_type: None });
+            *alias = Some(series_alias);
         }
     }
 }
@@ -126,7 +126,7 @@ impl VisitorMut for Series {
             // A subquery's column for an outer series is `value`, unless it is read as `q.name`.
             let is_read_by_name = self.qualified.contains(&name) && !self.used.contains(VALUE);
             let scopes = if is_read_by_name { self.named.len() } else { 1 };
-            if self.named.iter().rev().take(scopes).any(|known| known.contains(&name)) {
+            if self.named.iter().rev().take(scopes).any(|scope_names| scope_names.contains(&name)) {
                 *item = SelectItem::ExprWithAlias { expr: take_expr(expr), alias };
             }
         }

@@ -84,7 +84,7 @@ fn is_interval(value: &Expr, schema: &DFSchema) -> bool {
         Expr::Cast(cast) => *cast.field.data_type() == INTERVAL,
         Expr::BinaryExpr(both) if both.op.is_logic_operator() || compares(both.op) => false,
         Expr::GroupingSet(_) => false,
-        other => other.get_type(schema).is_ok_and(|own| own == INTERVAL),
+        other => other.get_type(schema).is_ok_and(|data_type| data_type == INTERVAL),
     }
 }
 

@@ -146,8 +146,8 @@ fn interval_out_of_range() -> DataFusionError {
 }
 
 /// Returns the coerced type of a numeric argument.
-pub(super) fn number(own: &DataType) -> DfResult<DataType> {
-    match own {
+pub(super) fn number(data_type: &DataType) -> DfResult<DataType> {
+    match data_type {
         whole if whole.is_integer() || whole.is_null() => Ok(DataType::Int64),
         part if part.is_numeric() => Ok(DataType::Float64),
         other => plan_err!("expected a number, but got {other}"),
@@ -173,7 +173,7 @@ fn coerce_parts(types: &[DataType]) -> DfResult<Vec<DataType>> {
         n if n <= PARTS.len() => types
             .iter()
             .enumerate()
-            .map(|(i, own)| if i == 6 { Ok(DataType::Float64) } else { number(own) })
+            .map(|(i, data_type)| if i == 6 { Ok(DataType::Float64) } else { number(data_type) })
             .collect(),
         n => plan_err!("make_interval accepts at most 7 arguments, but got {n}"),
     }

@@ -61,8 +61,8 @@ pub(crate) fn functions() -> [Scalar; 4] {
 
 /// Returns the coerced type of a timestamp argument, which uses microseconds and keeps its time
 /// zone.
-pub(crate) fn as_time(own: &DataType) -> DfResult<DataType> {
-    match own {
+pub(crate) fn as_time(data_type: &DataType) -> DfResult<DataType> {
+    match data_type {
         DataType::Timestamp(_, zone) => {
             Ok(DataType::Timestamp(TimeUnit::Microsecond, zone.clone()))
         }

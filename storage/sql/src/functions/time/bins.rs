@@ -98,7 +98,7 @@ impl ScalarUDFImpl for DateBin {
 
 fn bin_timestamps(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     let spans = RowValues::<IntervalMonthDayNanoType>::new(&columns[0]);
-    let own = columns[1].as_primitive::<TimestampMicrosecondType>().timezone();
+    let zone_name = columns[1].as_primitive::<TimestampMicrosecondType>().timezone();
     let zone = Zone::of(columns[1].data_type())?;
     let times = RowValues::<TimestampMicrosecondType>::new(&columns[1]);
     let origins = columns.get(2).map(RowValues::<TimestampMicrosecondType>::new);
@@ -140,7 +140,7 @@ fn bin_timestamps(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     };
     let begun: PrimitiveArray<TimestampMicrosecondType> =
         (0..rows).map(at).collect::<DfResult<_>>()?;
-    Ok(Arc::new(begun.with_timezone_opt(own)))
+    Ok(Arc::new(begun.with_timezone_opt(zone_name)))
 }
 
 /// Returns the start of the bin for a stride in months.

@@ -46,8 +46,8 @@ const UNITS: [(&[&str], Unit); 13] = [
 impl Unit {
     /// Looks up a unit by name.
     pub(crate) fn named(name: &str) -> Option<Self> {
-        let known = |names: &[&str]| names.iter().any(|n| n.eq_ignore_ascii_case(name));
-        UNITS.iter().find(|(names, _)| known(names)).map(|(_, unit)| *unit)
+        let has_name = |names: &[&str]| names.iter().any(|n| n.eq_ignore_ascii_case(name));
+        UNITS.iter().find(|(names, _)| has_name(names)).map(|(_, unit)| *unit)
     }
 
     /// Returns the ordinal of the unit that contains a timestamp.

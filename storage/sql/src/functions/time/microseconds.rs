@@ -98,8 +98,8 @@ impl ScalarUDFImpl for Now {
 #[derive(Debug, PartialEq, Eq, Hash)]
 struct WholeSeconds(Signature);
 
-fn in_seconds(own: &DataType) -> DataType {
-    match own {
+fn in_seconds(data_type: &DataType) -> DataType {
+    match data_type {
         DataType::Int64 => DataType::Timestamp(TimeUnit::Second, None),
         other => other.clone(),
     }
@@ -129,9 +129,9 @@ impl ScalarUDFImpl for WholeSeconds {
         info: &SimplifyContext,
     ) -> DfResult<ExprSimplifyResult> {
         let Some(value) = args.pop() else { return Ok(ExprSimplifyResult::Original(args)) };
-        let own = value.get_type(info.schema())?;
-        let wanted = in_seconds(&own);
-        Ok(ExprSimplifyResult::Simplified(if own == wanted { value } else { cast(value, wanted) }))
+        let data_type = value.get_type(info.schema())?;
+        let wanted = in_seconds(&data_type);
+        Ok(ExprSimplifyResult::Simplified(if data_type == wanted { value } else { cast(value, wanted) }))
     }
 
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
@@ -167,8 +167,8 @@ impl ScalarUDFImpl for DateTrunc {
     }
 
     fn return_field_from_args(&self, args: ReturnFieldArgs<'_>) -> DfResult<FieldRef> {
-        let own = args.arg_fields.get(1).map_or(MICROS, |time| time.data_type().clone());
-        Ok(Arc::new(Field::new(self.name(), own, args.arg_fields.iter().any(|f| f.is_nullable()))))
+        let data_type = args.arg_fields.get(1).map_or(MICROS, |time| time.data_type().clone());
+        Ok(Arc::new(Field::new(self.name(), data_type, args.arg_fields.iter().any(|f| f.is_nullable()))))
     }
 
     fn coerce_types(&self, types: &[DataType]) -> DfResult<Vec<DataType>> {
@@ -208,8 +208,8 @@ impl ScalarUDFImpl for DateTrunc {
 fn truncate(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     let names = arrow::compute::cast(&columns[0], &DataType::Utf8)?;
     let unit = units(&names)?;
-    let own = columns[1].data_type();
-    if *own == INTERVAL {
+    let data_type = columns[1].data_type();
+    if *data_type == INTERVAL {
         let spans = RowValues::<IntervalMonthDayNanoType>::new(&columns[1]);
         let cut = |(unit, span): (Unit, IntervalMonthDayNano)| match unit {
             Unit::Calendar(months) => {
@@ -225,16 +225,16 @@ fn truncate(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
         let spans = (0..rows).map(|row| unit(row).zip(spans.at(row)).map(cut).transpose());
         return Ok(Arc::new(spans.collect::<DfResult<IntervalMonthDayNanoArray>>()?));
     }
-    let zone = Zone::of(own)?.unwrap_or(Zone::Fixed(0));
+    let zone = Zone::of(data_type)?.unwrap_or(Zone::Fixed(0));
     let times = micros(&columns[1])?;
     let cut = |(unit, time)| start_of(unit, time, zone).ok_or_else(timestamp_out_of_range);
     if let Some(unit) = (names.len() == 1).then(|| unit(0)).flatten() {
-        return from_micros(&times.try_unary(|time| cut((unit, time)))?, own);
+        return from_micros(&times.try_unary(|time| cut((unit, time)))?, data_type);
     }
     let times: ArrayRef = Arc::new(times);
     let times = RowValues::<Int64Type>::new(&times);
     let starts = (0..rows).map(|row| unit(row).zip(times.at(row)).map(cut).transpose());
-    from_micros(&starts.collect::<DfResult<_>>()?, own)
+    from_micros(&starts.collect::<DfResult<_>>()?, data_type)
 }
 
 /// Returns the start of the unit that contains an instant.
@@ -256,25 +256,25 @@ fn start_of(unit: Unit, instant: i64, zone: Zone) -> Option<i64> {
 }
 
 /// Returns the type that holds a coarse timestamp, or an array of them, with PostgreSQL's precision.
-pub(crate) fn in_microseconds(own: &DataType) -> Option<DataType> {
-    let is_time_of_day = matches!(own, DataType::Time32(_));
-    wider(own, Some(TimeUnit::Microsecond)).filter(|_| !is_time_of_day)
+pub(crate) fn in_microseconds(data_type: &DataType) -> Option<DataType> {
+    let is_time_of_day = matches!(data_type, DataType::Time32(_));
+    wider(data_type, Some(TimeUnit::Microsecond)).filter(|_| !is_time_of_day)
 }
 
 /// Like [`in_microseconds`], but no finer than a unit. A time of day cannot overflow, so it takes
 /// any finer unit.
-pub(crate) fn wider(own: &DataType, finest: Option<TimeUnit>) -> Option<DataType> {
-    if let DataType::List(item) = own {
+pub(crate) fn wider(data_type: &DataType, finest: Option<TimeUnit>) -> Option<DataType> {
+    if let DataType::List(item) = data_type {
         let wide = item.as_ref().clone().with_data_type(wider(item.data_type(), finest)?);
         return Some(DataType::List(Arc::new(wide)));
     }
-    if let DataType::Time32(unit) | DataType::Time64(unit) = own {
+    if let DataType::Time32(unit) | DataType::Time64(unit) = data_type {
         return finest.filter(|wanted| unit < wanted).map(|wanted| match wanted {
             TimeUnit::Second | TimeUnit::Millisecond => DataType::Time32(wanted),
             TimeUnit::Microsecond | TimeUnit::Nanosecond => DataType::Time64(wanted),
         });
     }
-    let DataType::Timestamp(unit, zone) = own else { return None };
+    let DataType::Timestamp(unit, zone) = data_type else { return None };
     let wanted = finest?.min(TimeUnit::Microsecond);
     (*unit < wanted).then(|| DataType::Timestamp(wanted, zone.clone()))
 }

@@ -77,8 +77,8 @@ fn part(name: &str) -> Part {
     }
 }
 
-fn is_interval(own: &DataType) -> bool {
-    matches!(own, DataType::Interval(_) | DataType::Duration(_))
+fn is_interval(data_type: &DataType) -> bool {
+    matches!(data_type, DataType::Interval(_) | DataType::Duration(_))
 }
 
 impl ScalarUDFImpl for DatePart {
@@ -113,8 +113,8 @@ impl ScalarUDFImpl for DatePart {
         let [_, time] = args.arg_fields else {
             return plan_err!("date_part requires a field, such as 'year', and a timestamp");
         };
-        let own = time.data_type();
-        if own.is_numeric() {
+        let data_type = time.data_type();
+        if data_type.is_numeric() {
             return plan_err!(
                 "cannot extract a date field from a number; subtracting two dates already returns \
                  a number of days"

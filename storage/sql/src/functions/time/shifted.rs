@@ -45,8 +45,8 @@ pub(crate) fn functions() -> [Scalar; 2] {
     ]
 }
 
-fn is_date(own: &DataType) -> bool {
-    matches!(own, DataType::Date32 | DataType::Date64)
+fn is_date(data_type: &DataType) -> bool {
+    matches!(data_type, DataType::Date32 | DataType::Date64)
 }
 
 fn takes_months(types: &[DataType]) -> DfResult<Vec<DataType>> {
@@ -73,9 +73,9 @@ fn by_row(
     rows: usize,
     step: impl Fn(usize, i64) -> DfResult<Option<i64>>,
 ) -> DfResult<ArrayRef> {
-    let own = times.as_primitive::<TimestampMicrosecondType>().timezone();
+    let zone_name = times.as_primitive::<TimestampMicrosecondType>().timezone();
     let zone =
-        own.filter(|zone| !matches!(*zone, "UTC" | "+00:00")).map(Zone::named).transpose()?;
+        zone_name.filter(|zone| !matches!(*zone, "UTC" | "+00:00")).map(Zone::named).transpose()?;
     let shown: ArrayRef = Arc::new(to_local_times(times)?);
     let shown = RowValues::<TimestampMicrosecondType>::new(&shown);
     let at = |row: usize| {
@@ -86,7 +86,7 @@ fn by_row(
             .ok_or_else(timestamp_out_of_range)
     };
     let moved: Times = (0..rows).map(at).collect::<DfResult<_>>()?;
-    Ok(Arc::new(moved.with_timezone_opt(own)))
+    Ok(Arc::new(moved.with_timezone_opt(zone_name)))
 }
 
 /// Adds months to a date, mapping the end of a month to the end of the target month.

@@ -68,8 +68,8 @@ impl Zone {
         let unknown = || {
             exec_datafusion_err!("unknown time zone {text:?}; use a name such as 'Europe/Berlin'")
         };
-        let known = ABBREVIATIONS.iter().find(|(name, _)| name.eq_ignore_ascii_case(text));
-        if let Some((_, minutes)) = known {
+        let abbreviation = ABBREVIATIONS.iter().find(|(name, _)| name.eq_ignore_ascii_case(text));
+        if let Some((_, minutes)) = abbreviation {
             return Ok(Self::Fixed(i64::from(*minutes) * 60));
         }
         if let Some(east) = offset(text) {
@@ -99,8 +99,8 @@ impl Zone {
     }
 
     /// Returns the zone of a timestamp type, unless it is UTC. There, `CET` is not an abbreviation.
-    pub(crate) fn of(own: &DataType) -> DfResult<Option<Self>> {
-        match own {
+    pub(crate) fn of(data_type: &DataType) -> DfResult<Option<Self>> {
+        match data_type {
             DataType::Timestamp(_, Some(zone)) if !matches!(&**zone, "UTC" | "+00:00" | "Z") => {
                 zone.parse().map(Self::Named).or_else(|_| Self::named(zone)).map(Some)
             }

@@ -148,10 +148,10 @@ fn zones_of(zones: &ArrayRef) -> DfResult<ZoneAt<'_>> {
 
 /// Converts timestamps to the local time of their zone.
 pub(crate) fn to_local_times(times: &ArrayRef) -> DfResult<Times> {
-    let own = times.as_primitive::<TimestampMicrosecondType>();
+    let instants = times.as_primitive::<TimestampMicrosecondType>();
     Ok(match Zone::of(times.data_type())? {
-        None => own.clone().with_timezone_opt(None::<&str>),
-        Some(zone) => own.unary_opt(|at| zone.utc_to_local(at)),
+        None => instants.clone().with_timezone_opt(None::<&str>),
+        Some(zone) => instants.unary_opt(|at| zone.utc_to_local(at)),
     })
 }
 
@@ -166,8 +166,8 @@ pub(crate) const ADD_IN_ZONE: Scalar = Scalar {
 };
 
 fn add_in_zone(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
-    let own = columns[0].data_type();
-    let Some(zone) = Zone::of(own)? else { return Ok(arrow_array::new_null_array(own, rows)) };
+    let data_type = columns[0].data_type();
+    let Some(zone) = Zone::of(data_type)? else { return Ok(arrow_array::new_null_array(data_type, rows)) };
     let times: ArrayRef = Arc::new(micros(&columns[0])?);
     let mut spans = cast(&columns[1], &INTERVAL)?;
     if columns[2].as_boolean().true_count() > 0 {
@@ -177,7 +177,7 @@ fn add_in_zone(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     let spans = RowValues::<IntervalMonthDayNanoType>::new(&spans);
     let add = |(time, span)| zone.add(time, span).ok_or_else(timestamp_out_of_range);
     let sums = (0..rows).map(|row| times.at(row).zip(spans.at(row)).map(add).transpose());
-    from_micros(&sums.collect::<DfResult<_>>()?, own)
+    from_micros(&sums.collect::<DfResult<_>>()?, data_type)
 }
 
 #[cfg(test)]

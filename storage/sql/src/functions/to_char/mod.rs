@@ -46,12 +46,12 @@ struct ToChar {
 }
 
 /// Returns the type to which a value is coerced for formatting.
-fn coerced_type(own: &DataType) -> DfResult<DataType> {
-    Ok(match own {
+fn coerced_type(data_type: &DataType) -> DfResult<DataType> {
+    Ok(match data_type {
         DataType::UInt64 => DataType::Decimal128(20, 0),
         whole if whole.is_integer() => DataType::Int64,
         DataType::Decimal128(..) | DataType::Date32 | DataType::Time32(_) | DataType::Time64(_) => {
-            own.clone()
+            data_type.clone()
         }
         DataType::Decimal256(_, scale) => DataType::Decimal128(38, *scale),
         part if part.is_numeric() => DataType::Float64,
@@ -105,13 +105,13 @@ impl ScalarUDFImpl for ToChar {
         let [value, pattern] = args.args.as_slice() else {
             return plan_err!("to_char requires a value and a pattern");
         };
-        let own = value.data_type();
+        let data_type = value.data_type();
         let has_percent = match pattern {
             ColumnarValue::Scalar(pattern) => {
-                pattern.try_as_str().flatten().is_some_and(|p| is_for_datafusion(&own, p))
+                pattern.try_as_str().flatten().is_some_and(|p| is_for_datafusion(&data_type, p))
             }
             ColumnarValue::Array(patterns) => {
-                patterns.as_string::<i32>().iter().flatten().any(|p| is_for_datafusion(&own, p))
+                patterns.as_string::<i32>().iter().flatten().any(|p| is_for_datafusion(&data_type, p))
             }
         };
         if has_percent {
@@ -125,9 +125,9 @@ impl ScalarUDFImpl for ToChar {
 }
 
 /// Returns whether a pattern uses `%` specifiers or is one of DataFusion's two duration formats.
-fn is_for_datafusion(own: &DataType, pattern: &str) -> bool {
-    let is_interval = matches!(own, DataType::Duration(_));
-    let is_number = own.is_numeric();
+fn is_for_datafusion(data_type: &DataType, pattern: &str) -> bool {
+    let is_interval = matches!(data_type, DataType::Duration(_));
+    let is_number = data_type.is_numeric();
     (pattern.contains('%') && !is_number)
         || (is_interval && ["ISO8601", "pretty"].iter().any(|p| p.eq_ignore_ascii_case(pattern)))
 }
@@ -138,7 +138,7 @@ fn format_rows(columns: &[ArrayRef], rows: usize) -> DfResult<arrow_array::Strin
     };
     let patterns = RowStrings::new(patterns);
     match values.data_type() {
-        own if own.is_numeric() => {
+        data_type if data_type.is_numeric() => {
             let digits = Digits::new(values)?;
             by_pattern(&patterns, rows, numbers::Pattern::read, |pattern, row, out, buffer| {
                 digits.write(pattern, row, out, buffer)
@@ -174,14 +174,14 @@ fn by_pattern<P>(
 ) -> DfResult<arrow_array::StringArray> {
     let mut out = StringBuilder::new();
     let mut buffer = String::new();
-    let mut known: Option<(&str, P)> = None;
+    let mut cached: Option<(&str, P)> = None;
     for row in 0..rows {
         let Some(text) = patterns.at(row) else {
             out.append_null();
             continue;
         };
-        let pattern = match known.take() {
-            Some(known) if known.0 == text => known,
+        let pattern = match cached.take() {
+            Some(cached) if cached.0 == text => cached,
             _ => (text, read(text).map_err(|e| exec_datafusion_err!("to_char: {e}"))?),
         };
         if write(&pattern.1, row, &mut out, &mut buffer)? {
@@ -189,7 +189,7 @@ fn by_pattern<P>(
         } else {
             out.append_null();
         }
-        known = Some(pattern);
+        cached = Some(pattern);
     }
     Ok(out.finish())
 }

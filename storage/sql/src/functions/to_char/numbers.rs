@@ -84,10 +84,10 @@ impl Pattern {
                 rest = after;
                 continue;
             }
-            let known = NAMES
+            let keyword = NAMES
                 .iter()
                 .find(|name| rest.get(..name.len()).is_some_and(|p| p.eq_ignore_ascii_case(name)));
-            match known {
+            match keyword {
                 Some(&"TH") => {
                     read.marks.push(Mark::Ordinal(next == 'T'));
                     rest = &rest[2..];

@@ -38,7 +38,7 @@ impl VisitorMut for DedupeNames {
             _ => false,
         });
         // The expressions that share each name.
-        let mut known: HashMap<String, Vec<String>> = HashMap::new();
+        let mut by_name: HashMap<String, Vec<String>> = HashMap::new();
         // Table columns get their names first.
         for wants_column in [true, false] {
             for item in &mut select.projection {
@@ -49,7 +49,7 @@ impl VisitorMut for DedupeNames {
                 }
                 let (name, column) = default_name(expr, has_single_table);
                 let written = expr.to_string().replace('"', "");
-                let others = known.entry(name.clone()).or_default();
+                let others = by_name.entry(name.clone()).or_default();
                 if has_star && others.is_empty() && column.is_some_and(|c| !is_hidden(&c)) {
                     others.push(name.clone());
                 }
@@ -75,7 +75,7 @@ impl VisitorMut for DedupeNames {
 /// Returns whether a SELECT reads a single table, so that qualified and unqualified names are
 /// equivalent.
 pub(crate) fn has_single_table(select: &Select) -> bool {
-    matches!(select.from.as_slice(), [one] if one.joins.is_empty() && !matches!(one.relation, TableFactor::NestedJoin { .. }))
+    matches!(select.from.as_slice(), [single] if single.joins.is_empty() && !matches!(single.relation, TableFactor::NestedJoin { .. }))
 }
 
 /// Returns whether a wildcard has no modifiers.

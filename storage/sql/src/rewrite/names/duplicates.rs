@@ -27,14 +27,14 @@ pub fn shown_name(name: &str) -> &str {
 
 /// Adds the suffix to each column that has the name of an earlier one.
 pub(super) fn mark_repeated(select: &mut Select) {
-    let mut known = HashMap::new();
+    let mut seen = HashMap::new();
     for (at, item) in select.projection.iter_mut().enumerate() {
         let Some(name) = name_of(item) else { continue };
         let is_alias = matches!(item, SelectItem::ExprWithAlias { .. });
-        match known.get(&name) {
+        match seen.get(&name) {
             // Columns of different tables are distinguished by their qualifiers.
             Some(was_alias) if *was_alias || is_alias => mark(item, &name, at),
-            _ => _ = known.insert(name, is_alias),
+            _ => _ = seen.insert(name, is_alias),
         }
     }
 }

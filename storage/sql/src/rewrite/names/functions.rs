@@ -142,7 +142,7 @@ fn read(pattern: &str) -> Option<String> {
     }
     let mut out = String::new();
     let mut rest = pattern;
-    let mut found = false;
+    let mut has_part = false;
     while let Some(next) = rest.chars().next() {
         if let Some((text, after)) =
             rest.strip_prefix('"').and_then(|quoted| quoted.split_once('"'))
@@ -156,12 +156,12 @@ fn read(pattern: &str) -> Option<String> {
             Some(_) => (true, &rest[2..]),
             None => (false, rest),
         };
-        let known = PARTS
+        let matched_part = PARTS
             .iter()
             .find(|(name, _)| part.get(..name.len()).is_some_and(|p| p.eq_ignore_ascii_case(name)));
-        match known {
+        match matched_part {
             Some((name, word)) => {
-                found = true;
+                has_part = true;
                 let is_number =
                     matches!(*word, "%m" | "%d" | "%H" | "%I" | "%M" | "%S" | "%j" | "%V");
                 out.push_str(&if short && is_number {
@@ -177,7 +177,7 @@ fn read(pattern: &str) -> Option<String> {
             }
         }
     }
-    found.then_some(out)
+    has_part.then_some(out)
 }
 
 #[cfg(test)]

@@ -127,7 +127,7 @@ impl Omit<'_> {
     fn factor(&self, factor: &mut TableFactor, out: &mut Vec<Relation>) {
         match factor {
             TableFactor::Table { name, alias, .. } => {
-                let shadowed = matches!(name.0.as_slice(), [one] if one.as_ident().is_some_and(|i| self.ctes.iter().flatten().any(|c| *c == folded(i))));
+                let shadowed = matches!(name.0.as_slice(), [single] if single.as_ident().is_some_and(|i| self.ctes.iter().flatten().any(|c| *c == folded(i))));
                 let hidden = if shadowed {
                     Vec::new()
                 } else {
@@ -224,8 +224,8 @@ fn expand_wildcard(
     mut options: WildcardAdditionalOptions,
     relations: &[Relation],
 ) -> Vec<SelectItem> {
-    if let [one] = relations {
-        exclude(&mut options, &one.hidden);
+    if let [single] = relations {
+        exclude(&mut options, &single.hidden);
         return vec![SelectItem::Wildcard(options)];
     }
     // An unqualified EXCLUDE would be ambiguous, so emit one wildcard per relation.
@@ -236,13 +236,13 @@ fn expand_wildcard(
     if nameless || restricted {
         return vec![SelectItem::Wildcard(options)];
     }
-    let each = relations.iter().filter_map(|r| {
+    let wildcards = relations.iter().filter_map(|r| {
         let mut options = WildcardAdditionalOptions::default();
         exclude(&mut options, &r.hidden);
         let kind = SelectItemQualifiedWildcardKind::ObjectName(r.qualifier.clone()?);
         Some(SelectItem::QualifiedWildcard(kind, options))
     });
-    each.collect()
+    wildcards.collect()
 }
 
 fn exclude(options: &mut WildcardAdditionalOptions, hidden: &[String]) {

@@ -83,11 +83,11 @@ fn is_by_name(quantifier: SetQuantifier) -> bool {
 /// Aliases duplicates such as `SELECT a.id, b.id`, because set operations drop table qualifiers.
 fn name_once(select: &mut Select) {
     let has_single_table = has_single_table(select);
-    let mut known: HashMap<String, usize> = HashMap::new();
+    let mut counts: HashMap<String, usize> = HashMap::new();
     for item in &mut select.projection {
         let (expr, name) = match item {
             SelectItem::ExprWithAlias { alias, .. } => {
-                *known.entry(folded(alias)).or_default() += 1;
+                *counts.entry(folded(alias)).or_default() += 1;
                 continue;
             }
             SelectItem::UnnamedExpr(expr) => {
@@ -96,7 +96,7 @@ fn name_once(select: &mut Select) {
             }
             _ => continue,
         };
-        let times = known.entry(name.clone()).or_default();
+        let times = counts.entry(name.clone()).or_default();
         *times += 1;
         if *times > 1 {
             *item = aliased(expr, format!("{name}_{}", *times - 1));

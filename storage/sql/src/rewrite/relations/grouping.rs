@@ -66,12 +66,12 @@ pub(super) fn ungrouped(select: &Select, order: &[&Expr], scope: &Namespace) -> 
     }
     for item in &select.projection {
         match item {
-            SelectItem::Wildcard(_) => search.found.push(Reference(None, None)),
+            SelectItem::Wildcard(_) => search.references.push(Reference(None, None)),
             SelectItem::QualifiedWildcard(
                 SelectItemQualifiedWildcardKind::ObjectName(table),
                 _,
             ) => {
-                search.found.push(Reference(Some(last_name(table)), None));
+                search.references.push(Reference(Some(last_name(table)), None));
             }
             other => _ = other.walk(&mut search),
         }
@@ -80,13 +80,13 @@ pub(super) fn ungrouped(select: &Select, order: &[&Expr], scope: &Namespace) -> 
     for expr in order.chain(&select.having).chain(&select.qualify) {
         let _ = expr.walk(&mut search);
     }
-    search.found
+    search.references
 }
 
 #[derive(Default)]
 struct Search<'a> {
     keys: Vec<&'a Expr>,
-    found: Vec<Reference>,
+    references: Vec<Reference>,
     /// The depth within a key or an aggregate.
     skipped: usize,
     subqueries: usize,
@@ -110,8 +110,8 @@ impl Visitor for Search<'_> {
         if self.skipped > 0 || aggregates || self.keys.contains(&expr) {
             self.skipped += 1;
         } else {
-            self.found
-                .extend(Reference::of(expr).filter(|own| self.subqueries == 0 || own.0.is_some()));
+            self.references
+                .extend(Reference::of(expr).filter(|reference| self.subqueries == 0 || reference.0.is_some()));
         }
         ControlFlow::Continue(())
     }

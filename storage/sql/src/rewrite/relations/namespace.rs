@@ -62,7 +62,7 @@ impl Columns {
     }
 
     fn has(&self, name: &str) -> bool {
-        self.names.iter().chain(&self.hidden).any(|own| own == name)
+        self.names.iter().chain(&self.hidden).any(|column| column == name)
     }
 }
 
@@ -118,11 +118,11 @@ impl Namespace {
             };
             (0..self.0.len()).filter(provides).collect()
         };
-        let known = find(&|columns| columns.has(wanted));
-        if known.is_empty() {
+        let certain = find(&|columns| columns.has(wanted));
+        if certain.is_empty() {
             return find(&|columns| columns.is_partial);
         }
-        known
+        certain
     }
 
     pub(super) fn provides(&self, name: &str) -> bool {
@@ -132,7 +132,7 @@ impl Namespace {
     /// Returns whether a name is the alias of a series. Returns `None` unless it is that, a known
     /// column or, with `is_qualifier`, a table.
     pub(super) fn is_series(&self, name: &str, is_qualifier: bool) -> Option<bool> {
-        let table = self.tables().find(|own| own.0 == name).map(|own| own.2.is_series);
+        let table = self.tables().find(|entry| entry.0 == name).map(|entry| entry.2.is_series);
         if is_qualifier || table == Some(true) {
             return table;
         }
@@ -146,7 +146,7 @@ impl Namespace {
 
     /// Returns whether there is a table of this name that has a column, or may have it.
     pub(super) fn has_table_column(&self, table: &str, name: &str) -> bool {
-        self.tables().any(|own| own.0 == table && (own.2.is_partial || own.2.has(name)))
+        self.tables().any(|entry| entry.0 == table && (entry.2.is_partial || entry.2.has(name)))
     }
 
     /// Returns the value of a name that unambiguously refers to a join key.
@@ -161,7 +161,7 @@ impl Namespace {
     /// Returns the numeric type of a column, if it is known.
     pub(super) fn width(&self, table: Option<&str>, name: &str) -> Option<Width> {
         if let Some(table) = table {
-            return self.tables().find(|own| own.0 == table)?.2.widths.get(name).copied();
+            return self.tables().find(|entry| entry.0 == table)?.2.widths.get(name).copied();
         }
         let [at] = self.providers(name)[..] else { return None };
         match &self.0[at] {
@@ -189,7 +189,7 @@ impl Namespace {
 
     /// Returns a table's columns and their values, if all are known.
     pub(super) fn row(&self, table: &str) -> Option<(&Columns, Vec<Expr>)> {
-        let (_, qualifier, columns) = self.tables().find(|own| own.0 == table)?;
+        let (_, qualifier, columns) = self.tables().find(|entry| entry.0 == table)?;
         let values =
             columns.names.iter().map(|name| (!name.is_empty()).then(|| column(qualifier, name)));
         Some((columns, values.collect::<Option<_>>().filter(|_| !columns.is_partial)?))
@@ -197,19 +197,19 @@ impl Namespace {
 
     /// Returns the `used` columns of the tables whose primary key is among `keys`.
     pub(super) fn determined(&self, keys: &[Reference], used: &[Reference]) -> Vec<Expr> {
-        let mut found = Vec::new();
+        let mut missing_columns = Vec::new();
         for (table, qualifier, columns) in self.tables() {
             let is_among =
-                |all: &[Reference], name: &str| all.iter().any(|own| own.covers(&table, name));
+                |all: &[Reference], name: &str| all.iter().any(|reference| reference.covers(&table, name));
             if !columns.key.is_empty() && columns.key.iter().all(|name| is_among(keys, name)) {
                 let missing = columns
                     .names
                     .iter()
                     .filter(|name| is_among(used, name) && !is_among(keys, name));
-                found.extend(missing.map(|name| column(qualifier, name)));
+                missing_columns.extend(missing.map(|name| column(qualifier, name)));
             }
         }
-        found
+        missing_columns
     }
 
     /// Removes a column that a join merges, and returns its value.
@@ -253,8 +253,8 @@ impl Namespace {
         for name in names {
             let widths = (self.width(None, &name), right.width(None, &name));
             let width = widths.0.zip(widths.1).map(|(a, b)| a.max(b));
-            let widen = |value, own| match width {
-                Some(wider) if own != width => wider.cast(value),
+            let widen = |value, value_width| match width {
+                Some(wider) if value_width != width => wider.cast(value),
                 _ => value,
             };
             let a = self.take(&name, "left")?;
@@ -380,7 +380,7 @@ impl Reference {
     }
 
     pub(super) fn covers(&self, table: &str, column: &str) -> bool {
-        self.0.as_ref().is_none_or(|own| own == table)
-            && self.1.as_ref().is_none_or(|own| own == column)
+        self.0.as_ref().is_none_or(|qualifier| qualifier == table)
+            && self.1.as_ref().is_none_or(|name| name == column)
     }
 }

@@ -265,8 +265,8 @@ impl<'a> Resolver<'a> {
                 qualifier.extend(name.0.iter().filter_map(|part| part.as_ident().cloned()));
                 let cte =
                     self.ctes.iter().rfind(|cte| name.0.len() == 1 && cte.0 == last_name(name));
-                let known = cte.map(|cte| &cte.1).or_else(|| self.tables.columns(name));
-                known.cloned().unwrap_or_else(Columns::unknown)
+                let columns = cte.map(|cte| &cte.1).or_else(|| self.tables.columns(name));
+                columns.cloned().unwrap_or_else(Columns::unknown)
             }
             TableFactor::Derived { lateral: false, subquery, .. } => self.query(subquery)?,
             TableFactor::Derived { subquery, .. } => {

@@ -26,19 +26,19 @@ pub(super) fn guard(
         predicates.push(filter.predicate);
         node = Arc::unwrap_or_clone(filter.input);
     }
-    let mut held = Vec::new();
+    let mut above = Vec::new();
     let mut free = Vec::new();
     for condition in predicates.into_iter().rev().flat_map(split_conjunction_owned).map(canonical) {
-        let group = if must_stay_above(&condition, &node) { &mut held } else { &mut free };
+        let group = if must_stay_above(&condition, &node) { &mut above } else { &mut free };
         if !group.contains(&condition) || condition.is_volatile() {
             group.push(condition);
         }
     }
     let node = filtered(node, free)?;
-    match held.is_empty() {
+    match above.is_empty() {
         true => rule.rewrite(node, config),
         // The optimizer visits the lower filter next.
-        false => filtered(node, held).map(Transformed::yes),
+        false => filtered(node, above).map(Transformed::yes),
     }
 }
 

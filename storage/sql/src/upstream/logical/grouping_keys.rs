@@ -42,7 +42,7 @@ impl AnalyzerRule for GroupingKeys {
 }
 
 fn project_keys(all: Aggregate) -> DfResult<Transformed<LogicalPlan>> {
-    let mut made: Vec<Expr> = Vec::new();
+    let mut distinct_keys: Vec<Expr> = Vec::new();
     let mut by_column = |key: &mut Expr| {
         let name = key.schema_name().to_string();
         // A cast has the same name as its column.
@@ -52,8 +52,8 @@ fn project_keys(all: Aggregate) -> DfResult<Transformed<LogicalPlan>> {
         }
         let column = Expr::Column(Column::new_unqualified(name.clone()));
         let key = std::mem::replace(key, column).alias(name);
-        if !made.contains(&key) {
-            made.push(key);
+        if !distinct_keys.contains(&key) {
+            distinct_keys.push(key);
         }
     };
     let mut group = all.group_expr.clone();
@@ -68,12 +68,12 @@ fn project_keys(all: Aggregate) -> DfResult<Transformed<LogicalPlan>> {
             _ => {}
         }
     }
-    if made.is_empty() {
+    if distinct_keys.is_empty() {
         return Ok(Transformed::no(LogicalPlan::Aggregate(all)));
     }
     // `grouping(qty + 1)` must reference the projected key.
     let is_made =
-        |e: Expr| match made.iter().find(|key| matches!(key, Expr::Alias(key) if *key.expr == e)) {
+        |e: Expr| match distinct_keys.iter().find(|key| matches!(key, Expr::Alias(key) if *key.expr == e)) {
             Some(Expr::Alias(key)) => {
                 Transformed::yes(Expr::Column(Column::new_unqualified(key.name.clone())))
             }
@@ -96,7 +96,7 @@ fn project_keys(all: Aggregate) -> DfResult<Transformed<LogicalPlan>> {
     let calls = calls.collect::<DfResult<Vec<Expr>>>()?;
     let columns = all.input.schema().iter().map(|(of, field)| Expr::from((of, field)));
     let below =
-        Projection::try_new(columns.chain(made.iter().cloned()).collect(), Arc::clone(&all.input))?;
+        Projection::try_new(columns.chain(distinct_keys.iter().cloned()).collect(), Arc::clone(&all.input))?;
     Aggregate::try_new(Arc::new(LogicalPlan::Projection(below)), group, calls)
         .map(|all| Transformed::yes(LogicalPlan::Aggregate(all)))
 }

@@ -134,8 +134,8 @@ impl<O: Copy + Eq + Hash> Chunks<O> {
     /// Adds one batch of a chunk, if there is room for it.
     pub fn put(&mut self, owner: O, kind: ScanKind, id: &ChunkId, at: usize, array: &ArrayRef) {
         let bytes = array.get_array_memory_size() + OVERHEAD;
-        let known = self.shares.get(&owner).and_then(|share| share.chunks.get(id));
-        let is_known = known.is_some_and(|chunk| matches!(chunk.batches.get(at), Some(Some(_))));
+        let cached = self.shares.get(&owner).and_then(|share| share.chunks.get(id));
+        let is_known = cached.is_some_and(|chunk| matches!(chunk.batches.get(at), Some(Some(_))));
         if is_known || !self.make_room(owner, kind, bytes) {
             return;
         }
@@ -297,7 +297,7 @@ mod tests {
             steps in proptest::collection::vec((0u8..3, 0u8..9, 0usize..6, 0usize..3), 0..200),
         ) {
             let mut chunks = with_room_for(10);
-            let each = chunks.budget / 10;
+            let array_bytes = chunks.budget / 10;
             for (owner, action, group, at) in steps {
                 match action {
                     0 => chunks.clear(owner),
@@ -307,13 +307,13 @@ mod tests {
                 }
                 let all = chunks.shares.values().flat_map(|share| share.chunks.values());
                 let arrays = all.flat_map(|chunk| chunk.batches.iter().flatten()).count();
-                proptest::prop_assert!(arrays <= 10 && chunks.bytes() == arrays * each);
+                proptest::prop_assert!(arrays <= 10 && chunks.bytes() == arrays * array_bytes);
                 let is_ordered = |share: &Share| share.order.len() == share.chunks.len();
                 proptest::prop_assert!(chunks.shares.values().all(is_ordered));
                 for share in chunks.shares.values() {
                     let of_marts = share.chunks.values().filter(|chunk| chunk.rank.0 == Mart);
                     let bytes: usize = of_marts.map(|chunk| chunk.bytes).sum();
-                    proptest::prop_assert!(bytes == share.mart_bytes && bytes <= 5 * each);
+                    proptest::prop_assert!(bytes == share.mart_bytes && bytes <= 5 * array_bytes);
                 }
             }
         }

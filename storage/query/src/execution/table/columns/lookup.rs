@@ -123,10 +123,10 @@ impl Lookup {
         runtime: &RuntimeEnv,
     ) -> Vec<Option<Candidates>> {
         let cache = &user.cache;
-        let mut found: Vec<_> = files.iter().map(|_| None).collect();
+        let mut candidate_rows: Vec<_> = files.iter().map(|_| None).collect();
         // Indexes that evict each other would be rebuilt constantly.
         if cache.is_large((self.table_rows * BYTES_PER_ROW) as f64) {
-            return found;
+            return candidate_rows;
         }
         let owner = Owner::of(&cache.catalog, user.tenant);
         let request = cache.next_scan();
@@ -137,7 +137,7 @@ impl Lookup {
             let Some(id) = self.index_of(file) else { continue };
             let index = cache.chunks.lock().get(owner, ScanKind::Small, &id).pop().flatten();
             if let Some(index) = index {
-                found[at] = self.candidates(&index);
+                candidate_rows[at] = self.candidates(&index);
             } else if (self.is_eager || cache.admits(request, &id.file, name))
                 && file.rows <= MAX_ROWS
                 && !cache.is_large((file.rows * (BYTES_PER_ROW + 1)) as f64)
@@ -150,15 +150,15 @@ impl Lookup {
             }
         }
         if builds.is_empty() {
-            return found;
+            return candidate_rows;
         }
-        let Ok(_turn) = cache.indexing.try_lock() else { return found };
+        let Ok(_turn) = cache.indexing.try_lock() else { return candidate_rows };
         let mut builds = futures::stream::iter(builds).buffer_unordered(CONCURRENCY);
         while let Some((at, id, index)) = builds.next().await {
             match index {
                 Ok(index) => {
                     cache.chunks.lock().put(owner, ScanKind::Small, &id, 0, &index);
-                    found[at] = self.candidates(&index);
+                    candidate_rows[at] = self.candidates(&index);
                 }
                 // The scan reports the error if it needs the same data.
                 Err(error) => {
@@ -166,7 +166,7 @@ impl Lookup {
                 }
             }
         }
-        found
+        candidate_rows
     }
 
     pub(super) fn index_of(&self, file: &DataFile) -> Option<ChunkId> {
@@ -193,10 +193,10 @@ impl Lookup {
     ) -> DfResult<ArrayRef> {
         let object = lake_file(&file.path, file.size, None)?;
         let footer = arrow_footer(runtime, &object).await?;
-        let own = footer.schema();
-        let position = position_in(own, &self.stored, &self.column);
+        let file_schema = footer.schema();
+        let position = position_in(file_schema, &self.stored, &self.column);
         let Some(position) =
-            position.filter(|at| own.field(*at).data_type() == self.column.data_type())
+            position.filter(|at| file_schema.field(*at).data_type() == self.column.data_type())
         else {
             return Ok(Arc::new(NullArray::new(0)));
         };

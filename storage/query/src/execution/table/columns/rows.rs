@@ -97,11 +97,11 @@ impl RowReader {
     ) -> Option<FileLayout> {
         let file = lake_file(&file.path, file.size, None).ok()?;
         let footer = arrow_footer(runtime, &file).await.ok()?;
-        let own = footer.schema();
+        let file_schema = footer.schema();
         let mut positions = Vec::new();
         for column in self.columns.fields() {
-            let position = position_in(own, stored, stored.fields().find(column.name())?.1);
-            if position.is_some_and(|at| own.field(at).data_type() != column.data_type()) {
+            let position = position_in(file_schema, stored, stored.fields().find(column.name())?.1);
+            if position.is_some_and(|at| file_schema.field(at).data_type() != column.data_type()) {
                 return None;
             }
             positions.push(position);

@@ -136,9 +136,9 @@ impl KeyReader {
     }
 
     async fn layout(&self, file: &DataFile) -> Option<Arc<FileLayout>> {
-        let known = self.layouts.lock().get(&file.id).cloned();
-        if known.is_some() {
-            return known;
+        let cached = self.layouts.lock().get(&file.id).cloned();
+        if cached.is_some() {
+            return cached;
         }
         let layout = self.rows.layout(file, &self.table.stored, self.state.runtime_env()).await?;
         let layout = Arc::new(layout);
@@ -167,8 +167,8 @@ impl KeyReader {
     ) -> Option<RecordBatch> {
         let mut matches = Vec::new();
         for row in rows {
-            let own = self.keys.iter().map(|key| ScalarValue::try_from_array(row.column(*key), 0));
-            if own.collect::<Result<Vec<_>, _>>().ok()?.as_slice() == values {
+            let row_key = self.keys.iter().map(|key| ScalarValue::try_from_array(row.column(*key), 0));
+            if row_key.collect::<Result<Vec<_>, _>>().ok()?.as_slice() == values {
                 matches.push(row);
             }
         }

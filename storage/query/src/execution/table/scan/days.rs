@@ -36,11 +36,11 @@ pub(super) async fn scan(
     limit: Option<usize>,
 ) -> DfResult<Plan> {
     let wanted = Bounds::of(COLUMN, filters);
-    let mut own = Vec::new();
+    let mut unshared_files = Vec::new();
     let mut shared = BTreeMap::<u32, Vec<SilverFile>>::new();
     for file in table.data_files() {
         match file.day().zip(file.stored_on()).filter(|(day, stored)| day != stored) {
-            None => own.push(file.clone()),
+            None => unshared_files.push(file.clone()),
             Some((day, stored)) if wanted.meets((day.into(), day.into())) => {
                 shared.entry(day).or_default().push(file.clone().listed_on(stored));
             }
@@ -49,8 +49,8 @@ pub(super) async fn scan(
     }
     let limit = limit.filter(|_| filters.is_empty());
     let mut plans = Vec::new();
-    if !own.is_empty() || shared.is_empty() {
-        plans.push(part(table, own)?.scan(state, projection, filters, limit).await?);
+    if !unshared_files.is_empty() || shared.is_empty() {
+        plans.push(part(table, unshared_files)?.scan(state, projection, filters, limit).await?);
     }
     let schema = table.schema();
     let columns = projection.cloned().unwrap_or_else(|| (0..schema.fields().len()).collect());

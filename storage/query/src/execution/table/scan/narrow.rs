@@ -41,7 +41,7 @@ impl Files<'_> {
         state: &dyn Session,
         filters: &[Expr],
     ) -> DfResult<Vec<Option<RoaringTreemap>>> {
-        let mut found = vec![None; self.all.len()];
+        let mut selections = vec![None; self.all.len()];
         // Statistics are stored by column name.
         let has_other_names =
             [ALTERED, FORMER_NAMES].iter().any(|key| self.stored.metadata().contains_key(*key));
@@ -49,7 +49,7 @@ impl Files<'_> {
             || has_other_names
             || !state.config_options().execution.parquet.pruning
         {
-            return Ok(found);
+            return Ok(selections);
         }
         let schema = query_schema(self.stored);
         let limits = limits(&schema, filters);
@@ -57,18 +57,18 @@ impl Files<'_> {
         let mut files = Vec::new();
         for (at, file) in self.all.iter().enumerate() {
             let can_match = limits.iter().all(|Limit { name, of, bounds }| {
-                let own = file.summary(name).and_then(|summary| summary.bounds_as(of));
-                own.is_none_or(|own| bounds.meets(own))
+                let file_bounds = file.summary(name).and_then(|summary| summary.bounds_as(of));
+                file_bounds.is_none_or(|file_bounds| bounds.meets(file_bounds))
             });
             if !can_match {
-                found[at] = Some(RoaringTreemap::new());
+                selections[at] = Some(RoaringTreemap::new());
             } else if file.rows > FEW_ROWS {
                 places.push(at);
                 files.push(SilverFile { file: DataFile::clone(file), vector: None });
             }
         }
         if files.is_empty() {
-            return Ok(found);
+            return Ok(selections);
         }
         let parquet = ParquetSource::new(TableSchema::from(Arc::clone(&schema)));
         let source = LakeSource::new(parquet, state, self.tenant, self.deletes)?;
@@ -76,24 +76,24 @@ impl Files<'_> {
         let located = source.locate(lookup, &Vec::from_iter(&files)).await;
         let mut located = located.unwrap_or_default().into_iter();
         for (at, file) in places.into_iter().zip(&files) {
-            found[at] = match located.next().flatten() {
+            selections[at] = match located.next().flatten() {
                 Some(candidates) => Some(candidates.0.into_iter().collect()),
                 None => row_groups(state, file, &limits).await?,
             };
         }
-        Ok(found)
+        Ok(selections)
     }
 
     fn lookup(&self, schema: &Schema, files: &[SilverFile], filters: &[Expr]) -> Option<Lookup> {
-        let rows = files.iter().map(|own| own.file.rows as usize).sum();
+        let rows = files.iter().map(|part| part.file.rows as usize).sum();
         let TableEstimate(mut estimate) = TableEstimate::new(schema, files, rows);
         // Small files have no statistics.
         for column in &mut estimate.columns {
             column.distinct = column.distinct.or(Some(rows as f64));
         }
-        let found = filters.iter().find_map(|own| Lookup::of(own, schema, self.stored, &estimate));
+        let lookup = filters.iter().find_map(|filter| Lookup::of(filter, schema, self.stored, &estimate));
         // An index reads one column, whereas a change would read all.
-        found.map(Lookup::eager)
+        lookup.map(Lookup::eager)
     }
 }
 
@@ -129,7 +129,7 @@ async fn row_groups(
     file: &SilverFile,
     limits: &[Limit<'_>],
 ) -> DfResult<Option<RoaringTreemap>> {
-    let limits = Vec::from_iter(limits.iter().filter(|own| own.of.is_signed_integer()));
+    let limits = Vec::from_iter(limits.iter().filter(|limit| limit.of.is_signed_integer()));
     if limits.is_empty() {
         return Ok(None);
     }
@@ -137,7 +137,7 @@ async fn row_groups(
     let mut first = 0;
     for group in footer(state, file).await?.row_groups() {
         let end = first + group.num_rows().max(0) as u64;
-        if limits.iter().all(|own| own.bounds.meets_group(group, own.name)) {
+        if limits.iter().all(|limit| limit.bounds.meets_group(group, limit.name)) {
             rows.insert_range(first..end);
         }
         first = end;

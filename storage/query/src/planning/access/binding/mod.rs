@@ -106,12 +106,12 @@ pub(crate) async fn relation_columns(
     Ok(Arc::clone(node.schema().inner()))
 }
 
-/// Finds what the names of a condition on `table`, which has the columns `own`, mean now.
+/// Finds what the names of a condition on `table`, which has the columns `table_schema`, mean now.
 async fn bind_names(
     planner: &Planner,
     names: &Names,
     table: &str,
-    own: &Schema,
+    table_schema: &Schema,
 ) -> Result<BoundNames, Error> {
     let mut bound = BoundNames::default();
     let mut schemas = BTreeMap::new();
@@ -128,28 +128,28 @@ async fn bind_names(
         let qualifier = reference.qualifier.as_deref();
         let holders = schemas.iter().filter(|(_, all)| all.index_of(column).is_ok());
         let holders: BTreeSet<String> = holders.map(|(key, _)| key.clone()).collect();
-        let found = reference.suppliers(&holders);
-        if found.relations.is_empty() && reference.needs_supplier() {
+        let suppliers = reference.suppliers(&holders);
+        if suppliers.relations.is_empty() && reference.needs_supplier() {
             return Err(invalid(format!(
                 "no table of its subquery has a column {column}, so {table}.{column} would be \
                  compared with itself"
             )));
         }
         // `deal.id` names the table, even if a relation has a column `deal`.
-        if reference.has_fields && column == table && own.index_of(column).is_err() {
+        if reference.has_fields && column == table && table_schema.index_of(column).is_err() {
             continue;
         }
         for (key, read) in &mut bound.reads {
-            if found.relations.contains(key) {
+            if suppliers.relations.contains(key) {
                 add(read, &schemas[key], column, reference.is_untyped);
             }
         }
-        lists_columns |= found.relations.is_empty() && reference.names_source();
-        if found.reaches_table && qualifier.is_none_or(|name| name == table) {
-            add(&mut bound.own, own, column, reference.is_untyped);
-            let is_row = column == table && own.index_of(column).is_err();
-            for name in listed(own).filter(|_| is_row) {
-                add(&mut bound.own, own, name, false);
+        lists_columns |= suppliers.relations.is_empty() && reference.names_source();
+        if suppliers.reaches_table && qualifier.is_none_or(|name| name == table) {
+            add(&mut bound.own, table_schema, column, reference.is_untyped);
+            let is_row = column == table && table_schema.index_of(column).is_err();
+            for name in listed(table_schema).filter(|_| is_row) {
+                add(&mut bound.own, table_schema, name, false);
             }
             bound.names_table |= is_row || qualifier.is_some();
         }
@@ -164,13 +164,13 @@ async fn bind_names(
     Ok(bound)
 }
 
-/// Fails unless a policy means what it meant when it was bound. `own` has the table's columns.
+/// Fails unless a policy means what it meant when it was bound.
 pub(crate) async fn require_bound(
     planner: &Planner,
     rules: &AccessRules,
     policy: &RowPolicy,
     table: &str,
-    own: &Schema,
+    table_schema: &Schema,
 ) -> Result<(), Error> {
     if let Some(PolicyBinding::Failed(cause)) = &policy.binding {
         return Err(invalid(cause.clone()));
@@ -179,7 +179,7 @@ pub(crate) async fn require_bound(
         return Err(invalid(format!("group {} does not exist", group.name)));
     }
     let names = Names::of(&policy.condition)?;
-    let now = bind_names(planner, &names, table, own).await?;
+    let now = bind_names(planner, &names, table, table_schema).await?;
     let Some(was) = policy.bound() else { return Ok(()) };
     // The same text names the same relations.
     for ((name, was), now) in was.reads.iter().zip(now.reads.values()) {
@@ -226,8 +226,8 @@ pub(crate) async fn bind_policy(
             }
             let names = Names::of(&condition)?;
             let from = sql_name(&table);
-            let own = relation_columns(&planner, &from).await?;
-            let mut bound = bind_names(&planner, &names, &table.1, &own).await?;
+            let table_schema = relation_columns(&planner, &from).await?;
+            let mut bound = bind_names(&planner, &names, &table.1, &table_schema).await?;
             bound.is_strict = nulls::is_strict(&condition);
             Ok(RowPolicy { condition, binding: Some(PolicyBinding::Bound(bound)), ..policy })
         }))

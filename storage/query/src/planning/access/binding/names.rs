@@ -191,7 +191,7 @@ impl Names {
         let mut names = search.names;
         let tokens = tokenize(condition).unwrap_or_default();
         // The visitor reaches neither join keys nor `table.*` as an argument.
-        let tokens: Vec<&Token> = tokens.iter().map(|own| &own.token).collect();
+        let tokens: Vec<&Token> = tokens.iter().map(|spanned| &spanned.token).collect();
         for (at, token) in tokens.iter().enumerate() {
             let rest = &tokens[at + 1..];
             if is_keyword(token, "natural") {
@@ -199,8 +199,8 @@ impl Names {
                 names.has_natural_join = true;
             } else if is_keyword(token, "using") {
                 let list = rest.strip_prefix(&[&Token::LParen]).unwrap_or_default();
-                let list = list.iter().take_while(|own| ***own != Token::RParen);
-                for column in list.filter_map(|own| name_of(own)) {
+                let list = list.iter().take_while(|token| ***token != Token::RParen);
+                for column in list.filter_map(|token| name_of(token)) {
                     let levels = vec![Level::unknown()];
                     names.references.push(Reference { column, levels, ..Reference::default() });
                 }
@@ -328,15 +328,15 @@ impl Visitor for Search {
     }
 
     fn pre_visit_expr(&mut self, expr: &Expr) -> ControlFlow<()> {
-        let mut found = Vec::new();
+        let mut references = Vec::new();
         match expr {
-            Expr::Identifier(column) => found.push(self.reference(None, column)),
+            Expr::Identifier(column) => references.push(self.reference(None, column)),
             Expr::CompoundIdentifier(parts) => {
                 // Any part can be the column, because the rest can be fields of its value.
                 let first = parts.first().map(|first| self.reference(None, first));
                 let first = first.filter(|first| !first.names_source());
-                found.extend(first.map(|first| Reference { has_fields: true, ..first }));
-                found.extend(parts.windows(2).map(|pair| self.reference(Some(&pair[0]), &pair[1])));
+                references.extend(first.map(|first| Reference { has_fields: true, ..first }));
+                references.extend(parts.windows(2).map(|pair| self.reference(Some(&pair[0]), &pair[1])));
             }
             Expr::IsNull(value)
             | Expr::IsNotNull(value)
@@ -361,7 +361,7 @@ impl Visitor for Search {
             }
             _ => {}
         }
-        self.names.references.extend(found);
+        self.names.references.extend(references);
         ControlFlow::Continue(())
     }
 }

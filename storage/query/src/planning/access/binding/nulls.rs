@@ -177,7 +177,7 @@ async fn lineage_of_mart(
 ) -> Result<ColumnLineage, Error> {
     let name = days::base(layer, name);
     let mut pack = planner.scope.definition(layer, name)?.map(|(pack, _)| pack);
-    if let (None, Some(hash)) = (&pack, planner.scope.find(layer, name)?.and_then(|own| own.pack)) {
+    if let (None, Some(hash)) = (&pack, planner.scope.find(layer, name)?.and_then(|table| table.pack)) {
         pack = planner.scope.resources.pack(&hash)?;
     }
     if pack.is_none()
@@ -186,7 +186,7 @@ async fn lineage_of_mart(
     {
         pack = planner.scope.resources.definitions_of(&build)?;
     }
-    let Some((pack, mart)) = pack.as_ref().and_then(|own| Some((own, own.mart(layer, name)?)))
+    let Some((pack, mart)) = pack.as_ref().and_then(|loaded| Some((loaded, loaded.mart(layer, name)?)))
     else {
         return Ok(ColumnLineage::default());
     };
@@ -206,21 +206,21 @@ async fn inputs_of(
     let sql = format!("SELECT 1 FROM {from} AS {alias} WHERE ({condition})");
     let direct = lineage_of(planner, &sql).await?;
     let mut pending: Vec<Column> = direct.rows.iter().map(column).collect();
-    let mut found = BTreeSet::new();
+    let mut visited = BTreeSet::new();
     let mut marts = BTreeMap::new();
     while let Some(next) = pending.pop() {
-        if !found.insert(next.clone()) {
+        if !visited.insert(next.clone()) {
             continue;
         }
         let ((layer, name), wanted) = next;
         let address = planner.scope.address(layer, &name)?;
         if layer == Layer::Silver {
             let pack = planner.scope.marking_pack(&address.1)?;
-            let Some(own) = pack.as_ref().and_then(|pack| entity(pack, &address.1)) else {
+            let Some(definition) = pack.as_ref().and_then(|pack| entity(pack, &address.1)) else {
                 continue;
             };
-            let Some(field) = own.fields().iter().find(|f| f.name == wanted) else { continue };
-            for (of, input) in marks::inputs(own, field) {
+            let Some(field) = definition.fields().iter().find(|f| f.name == wanted) else { continue };
+            for (of, input) in marks::inputs(definition, field) {
                 pending.push(((layer, of.to_owned()), input.to_owned()));
             }
             // A change table has the columns of its table.
@@ -232,11 +232,11 @@ async fn inputs_of(
                 pending.extend(lineage.rows.iter().filter(|_| address != *table).map(column));
                 marts.insert(address.clone(), lineage.columns);
             }
-            let own = marts[&address].iter().filter(|(name, _)| *name == wanted);
-            pending.extend(own.flat_map(|(_, origins)| origins).map(column));
+            let mart_columns = marts[&address].iter().filter(|(name, _)| *name == wanted);
+            pending.extend(mart_columns.flat_map(|(_, origins)| origins).map(column));
         }
     }
-    Ok(found)
+    Ok(visited)
 }
 
 /// Returns the columns of a Silver table in which a null may make a policy admit more rows,
@@ -248,11 +248,11 @@ pub(crate) fn policy_inputs<'a>(
     Box::pin(async move {
         let rules = planner.scope.stored_rules()?;
         let mut all = BTreeMap::new();
-        for (of, own) in &rules.row_security {
+        for (of, security) in &rules.row_security {
             let (schema, name) = of.split_once('.').unwrap_or_default();
             let address = (schema.to_owned(), name.to_owned());
-            for (title, policy) in &own.policies {
-                let Some(names) = policy.bound().filter(|_| own.is_enabled) else { continue };
+            for (title, policy) in &security.policies {
+                let Some(names) = policy.bound().filter(|_| security.is_enabled) else { continue };
                 if names.is_strict && reads_strictly(&planner.scope, names)? {
                     continue;
                 }

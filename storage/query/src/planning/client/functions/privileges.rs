@@ -28,15 +28,15 @@ pub(in crate::planning::client) struct Inquiries {
 
 impl CallContext<'_> {
     fn holder(&self, name: Option<String>) -> DfResult<Option<Rc<Holder>>> {
-        let mut known = self.inquiries.holders.borrow_mut();
-        if let Some(holder) = known.get(&name) {
+        let mut holders = self.inquiries.holders.borrow_mut();
+        if let Some(holder) = holders.get(&name) {
             return Ok(holder.clone());
         }
-        let found = match &name {
+        let loaded = match &name {
             Some(name) => self.scope.holder(name),
             None => self.scope.own_holder().map(Some),
         };
-        Ok(known.entry(name).or_insert(found.map_err(external)?.map(Rc::new)).clone())
+        Ok(holders.entry(name).or_insert(loaded.map_err(external)?.map(Rc::new)).clone())
     }
 
     /// Returns whether an argument is the session's user, by OID or by a name for logging in.
@@ -62,18 +62,18 @@ impl CallContext<'_> {
             None if !is_stored && as_integer(value).is_none() => {
                 Err(external(invalid(format!("role {name:?} does not exist"))))
             }
-            found => Ok(found),
+            resolved => Ok(resolved),
         }
     }
 
     /// Returns whom a call asks about. Its full form has `count` arguments.
     fn asked(&self, args: &[ScalarValue], count: usize) -> DfResult<Option<Rc<Holder>>> {
-        let own = self.holder(None)?;
+        let caller = self.holder(None)?;
         if args.len() < count || self.is_self(first(args)) {
-            return Ok(own);
+            return Ok(caller);
         }
         let other = self.role(first(args))?;
-        let is_foreign = own.zip(other.as_ref()).is_some_and(|(own, other)| !own.belongs_to(other));
+        let is_foreign = caller.zip(other.as_ref()).is_some_and(|(caller, other)| !caller.belongs_to(other));
         if is_foreign && self.scope.access.rights.is_some() {
             let message = "viewers can test only their own privileges and those of their groups";
             return Err(external(Error::new(ErrorCode::PermissionDenied, message)));
@@ -101,8 +101,8 @@ impl CallContext<'_> {
     }
 
     fn address(&self, value: &ScalarValue) -> DfResult<Option<Address>> {
-        let found = self.any_relation(value)?;
-        let address = found.map(|r| self.scope.address_of(r.stored.as_ref(), &r.schema, &r.name));
+        let relation = self.any_relation(value)?;
+        let address = relation.map(|r| self.scope.address_of(r.stored.as_ref(), &r.schema, &r.name));
         address.transpose().map_err(external)
     }
 }
@@ -135,7 +135,7 @@ fn has_on_table(
     let can_write =
         holder.can_write() && context.any_relation(named)?.is_some_and(|r| r.sql_table().is_some());
     for keyword in wanted(args) {
-        let writes = WRITE_PRIVILEGES.iter().any(|own| own.eq_ignore_ascii_case(&keyword));
+        let writes = WRITE_PRIVILEGES.iter().any(|privilege| privilege.eq_ignore_ascii_case(&keyword));
         if writes && can_write
             || context.scope.has_on_table(&holder, &table, &keyword).map_err(external)?
         {
@@ -181,7 +181,7 @@ pub(in crate::planning::client) fn functions() -> Vec<Function> {
         }),
         one("row_security_active", 1..=1, Boolean, |a, args| {
             flag(Some(
-                a.address(first(args))?.is_some_and(|own| a.scope.is_row_security_active(&own)),
+                a.address(first(args))?.is_some_and(|address| a.scope.is_row_security_active(&address)),
             ))
         }),
     ]

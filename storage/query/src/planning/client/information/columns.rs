@@ -11,11 +11,11 @@ use crate::planning::client::types;
 use crate::relations::system::cells::{Cell, maybe, maybe_number, text};
 use crate::relations::tables::sequences::{Identity, Sequence};
 
-pub(super) fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let columns = Columns::new(known)?;
+pub(super) fn columns(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let columns = Columns::new(metadata)?;
     let mut out = Vec::new();
-    for r in listed(known).filter(|r| r.schema != NAME) {
-        let queried = query_schema(&*r.columns(known.scope)?);
+    for r in listed(metadata).filter(|r| r.schema != NAME) {
+        let queried = query_schema(&*r.columns(metadata.scope)?);
         for (field, column) in queried.fields().iter().zip(columns.of(r)?) {
             let (oid, modifier) = column.of;
             let name = types::name(oid);
@@ -28,7 +28,7 @@ pub(super) fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             };
             let length = (types::is_string(oid) && modifier > 0).then_some(modifier - 4);
             // DataFusion's client dialects expect the Arrow type name.
-            let type_name = match known.scope.session_settings.is_postgres {
+            let type_name = match metadata.scope.session_settings.is_postgres {
                 true => text(types::by_oid(oid).map_or("ARRAY", |t| t.sql_name)),
                 false => text(field.data_type()),
             };
@@ -37,7 +37,7 @@ pub(super) fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
                 other => other.is_temporal().then_some(6),
             };
             let mut row = vec![
-                ("table_catalog", text(&known.scope.slug)),
+                ("table_catalog", text(&metadata.scope.slug)),
                 ("table_schema", text(&r.schema)),
                 ("table_name", text(&r.name)),
                 ("column_name", text(field.name())),
@@ -49,13 +49,13 @@ pub(super) fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
                 ("numeric_precision", maybe_number(precision)),
                 ("numeric_precision_radix", maybe_number(radix)),
                 ("numeric_scale", maybe_number(scale)),
-                ("udt_catalog", text(&known.scope.slug)),
+                ("udt_catalog", text(&metadata.scope.slug)),
                 ("udt_schema", text("pg_catalog")),
                 ("udt_name", maybe(name)),
                 ("character_maximum_length", maybe_number(length)),
                 ("dtd_identifier", text(column.number)),
                 ("is_identity", yes_or_no(column.identity.is_some())),
-                ("identity_cycle", yes_or_no(column.identity.is_some_and(|own| own.rule.cycles))),
+                ("identity_cycle", yes_or_no(column.identity.is_some_and(|sequence| sequence.rule.cycles))),
                 ("is_generated", text("NEVER")),
                 ("is_updatable", yes_or_no(r.sql_table().is_some())),
             ];
@@ -77,19 +77,19 @@ fn identity(sequence: &Sequence) -> SparseRow {
     ]
 }
 
-pub(super) fn element_types(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+pub(super) fn element_types(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
-    for r in listed(known).filter(|r| r.schema != NAME) {
-        for (field, number) in r.columns(known.scope)?.fields().iter().zip(1i64..) {
-            let Some(element) = types::by_list(r.type_of(known.scope, field).0) else { continue };
+    for r in listed(metadata).filter(|r| r.schema != NAME) {
+        for (field, number) in r.columns(metadata.scope)?.fields().iter().zip(1i64..) {
+            let Some(element) = types::by_list(r.type_of(metadata.scope, field).0) else { continue };
             out.push(vec![
-                ("object_catalog", text(&known.scope.slug)),
+                ("object_catalog", text(&metadata.scope.slug)),
                 ("object_schema", text(&r.schema)),
                 ("object_name", text(&r.name)),
                 ("object_type", text("TABLE")),
                 ("collection_type_identifier", text(number)),
                 ("data_type", text(element.sql_name)),
-                ("udt_catalog", text(&known.scope.slug)),
+                ("udt_catalog", text(&metadata.scope.slug)),
                 ("udt_schema", text("pg_catalog")),
                 ("udt_name", text(element.name)),
                 ("dtd_identifier", text(format!("a{number}"))),

@@ -18,10 +18,10 @@ struct NotNull {
     column: String,
 }
 
-fn not_nulls(known: &Metadata<'_>) -> Result<Vec<NotNull>> {
-    let columns = Columns::new(known)?;
+fn not_nulls(metadata: &Metadata<'_>) -> Result<Vec<NotNull>> {
+    let columns = Columns::new(metadata)?;
     let mut out = Vec::new();
-    for r in known.relations.iter().filter(|r| r.sql_table().is_some()) {
+    for r in metadata.relations.iter().filter(|r| r.sql_table().is_some()) {
         for column in columns.of(r)?.iter().filter(|column| column.is_required) {
             out.push(NotNull {
                 name: format!("{}_{}_{}_not_null", schema_oid(&r.schema), r.oid, column.number),
@@ -33,28 +33,28 @@ fn not_nulls(known: &Metadata<'_>) -> Result<Vec<NotNull>> {
     Ok(out)
 }
 
-fn constraint(known: &Metadata<'_>, table: &TableName, name: &str) -> SparseRow {
+fn constraint(metadata: &Metadata<'_>, table: &TableName, name: &str) -> SparseRow {
     vec![
-        ("constraint_catalog", text(&known.scope.slug)),
+        ("constraint_catalog", text(&metadata.scope.slug)),
         ("constraint_schema", text(&table.schema)),
         ("constraint_name", text(name)),
     ]
 }
 
-fn of_table(known: &Metadata<'_>, table: &TableName) -> SparseRow {
+fn of_table(metadata: &Metadata<'_>, table: &TableName) -> SparseRow {
     vec![
-        ("table_catalog", text(&known.scope.slug)),
+        ("table_catalog", text(&metadata.scope.slug)),
         ("table_schema", text(&table.schema)),
         ("table_name", text(&table.name)),
     ]
 }
 
 /// Returns the columns that name a constraint and a table.
-fn named(known: &Metadata<'_>, key: &Key, table: &TableName) -> SparseRow {
-    [constraint(known, &key.table, &key.name), of_table(known, table)].concat()
+fn named(metadata: &Metadata<'_>, key: &Key, table: &TableName) -> SparseRow {
+    [constraint(metadata, &key.table, &key.name), of_table(metadata, table)].concat()
 }
 
-pub(super) fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+pub(super) fn constraints(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let properties = |kind: &str, timing: Timing, is_enforced: bool| {
         vec![
             ("constraint_type", text(kind)),
@@ -65,7 +65,7 @@ pub(super) fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         ]
     };
     let mut out = Vec::new();
-    for key in keys(known)? {
+    for key in keys(metadata)? {
         let kind = match key.kind {
             KeyKind::Primary => "PRIMARY KEY",
             KeyKind::Unique => "UNIQUE",
@@ -74,36 +74,36 @@ pub(super) fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             KeyKind::Index => continue,
         };
         let properties = properties(kind, key.options.timing, key.is_enforced);
-        out.push([named(known, &key, &key.table), properties].concat());
+        out.push([named(metadata, &key, &key.table), properties].concat());
     }
-    for NotNull { name, table, .. } in not_nulls(known)? {
+    for NotNull { name, table, .. } in not_nulls(metadata)? {
         let properties = properties("CHECK", Timing::Immediate, true);
-        out.push([constraint(known, &table, &name), of_table(known, &table), properties].concat());
+        out.push([constraint(metadata, &table, &name), of_table(metadata, &table), properties].concat());
     }
     Ok(out)
 }
 
-pub(super) fn checks(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+pub(super) fn checks(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
     let mut add = |table: &TableName, name: &str, clause: String| {
-        out.push([constraint(known, table, name), vec![("check_clause", text(clause))]].concat());
+        out.push([constraint(metadata, table, name), vec![("check_clause", text(clause))]].concat());
     };
-    for key in keys(known)? {
+    for key in keys(metadata)? {
         if let KeyKind::Check(sql) = &key.kind {
             add(&key.table, &key.name, format!("({})", expressions::shown(sql, false)));
         }
     }
-    for NotNull { name, table, column } in not_nulls(known)? {
+    for NotNull { name, table, column } in not_nulls(metadata)? {
         add(&table, &name, format!("{column} IS NOT NULL"));
     }
     Ok(out)
 }
 
-pub(super) fn key_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+pub(super) fn key_columns(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
-    for key in keys(known)?.iter().filter(|key| !matches!(key.kind, KeyKind::Check(_))) {
+    for key in keys(metadata)?.iter().filter(|key| !matches!(key.kind, KeyKind::Check(_))) {
         for (column, at) in key.columns.iter().zip(1i64..) {
-            let mut row = named(known, key, &key.table);
+            let mut row = named(metadata, key, &key.table);
             row.extend([("column_name", text(column)), ("ordinal_position", Cell::Number(at))]);
             // A foreign key has the order of the key that it references.
             row.push(("position_in_unique_constraint", maybe_number(key.reference().map(|_| at))));
@@ -113,15 +113,15 @@ pub(super) fn key_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     Ok(out)
 }
 
-pub(super) fn references(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let all = keys(known)?;
+pub(super) fn references(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let all = keys(metadata)?;
     let mut out = Vec::new();
     for key in &all {
         let Some(target) = key.reference() else { continue };
         let unique = key.target(&all).filter(|unique| unique.is_constraint());
-        let mut row = constraint(known, &key.table, &key.name);
+        let mut row = constraint(metadata, &key.table, &key.name);
         row.extend([
-            ("unique_constraint_catalog", text(&known.scope.slug)),
+            ("unique_constraint_catalog", text(&metadata.scope.slug)),
             ("unique_constraint_schema", text(&target.table.schema)),
             ("unique_constraint_name", maybe(unique.map(|unique| &unique.name))),
             ("match_option", text(if key.options.is_full { "FULL" } else { "NONE" })),
@@ -138,18 +138,18 @@ fn used(key: &Key) -> (&TableName, &[String]) {
     key.reference().map_or((&key.table, &key.columns), |target| (&target.table, &target.columns))
 }
 
-pub(super) fn used_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+pub(super) fn used_columns(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
-    for key in keys(known)? {
+    for key in keys(metadata)? {
         let (table, columns) = used(&key);
         for column in columns {
-            out.push([named(known, &key, table), vec![("column_name", text(column))]].concat());
+            out.push([named(metadata, &key, table), vec![("column_name", text(column))]].concat());
         }
     }
     Ok(out)
 }
 
-pub(super) fn used_tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+pub(super) fn used_tables(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let is_key = |key: &&Key| !matches!(key.kind, KeyKind::Check(_) | KeyKind::Index);
-    Ok(keys(known)?.iter().filter(is_key).map(|key| named(known, key, used(key).0)).collect())
+    Ok(keys(metadata)?.iter().filter(is_key).map(|key| named(metadata, key, used(key).0)).collect())
 }

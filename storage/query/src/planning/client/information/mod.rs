@@ -31,7 +31,7 @@ pub(super) async fn of_engine(
     name: &str,
     standard: Option<SchemaRef>,
 ) -> DfResult<Option<Arc<dyn TableProvider>>> {
-    if !ENGINE_TABLES.iter().any(|known| known.eq_ignore_ascii_case(name)) {
+    if !ENGINE_TABLES.iter().any(|table_name| table_name.eq_ignore_ascii_case(name)) {
         return Ok(None);
     }
     let engine = InformationSchemaProvider::new(Arc::new(MemoryCatalogProviderList::new()));
@@ -53,18 +53,18 @@ pub(super) static TABLES: &[Generator] = &[
     Generator { name: "tables", rows: tables },
     Generator {
         name: "views",
-        rows: |known| {
+        rows: |metadata| {
             let row = |r: &Relation| {
                 let sql = &r.query()?.sql;
                 Some(vec![
-                    ("table_catalog", text(&known.scope.slug)),
+                    ("table_catalog", text(&metadata.scope.slug)),
                     ("table_schema", text(&r.schema)),
                     ("table_name", text(&r.name)),
                     ("definition", text(sql)),
                     ("view_definition", text(sql)),
                 ])
             };
-            Ok(listed(known).filter_map(row).collect())
+            Ok(listed(metadata).filter_map(row).collect())
         },
     },
     Generator { name: "columns", rows: columns::columns },
@@ -82,11 +82,11 @@ pub(super) static TABLES: &[Generator] = &[
     Generator { name: "role_column_grants", rows: column_privileges },
     Generator {
         name: "enabled_roles",
-        rows: |known| Ok(vec![vec![("role_name", text(&known.scope.session_settings.user))]]),
+        rows: |metadata| Ok(vec![vec![("role_name", text(&metadata.scope.session_settings.user))]]),
     },
     Generator {
         name: "information_schema_catalog_name",
-        rows: |known| Ok(vec![vec![("catalog_name", text(&known.scope.slug))]]),
+        rows: |metadata| Ok(vec![vec![("catalog_name", text(&metadata.scope.slug))]]),
     },
     Generator {
         name: "character_sets",
@@ -106,20 +106,20 @@ fn yes_or_no(value: bool) -> Cell {
 
 /// Omits sequences, and `pg_catalog`, which would clutter table listings. PostgreSQL also omits
 /// materialized views, so its clients add them from `pg_class` and would see them twice.
-fn listed<'a>(known: &'a Metadata<'a>) -> impl Iterator<Item = &'a Relation> {
-    let is_postgres = known.scope.session_settings.is_postgres;
-    known
+fn listed<'a>(metadata: &'a Metadata<'a>) -> impl Iterator<Item = &'a Relation> {
+    let is_postgres = metadata.scope.session_settings.is_postgres;
+    metadata
         .relations
         .iter()
         .filter(|r| r.sequence().is_none())
         .filter(move |r| r.schema != "pg_catalog" && !(is_postgres && r.kind() == "m"))
 }
 
-fn grant(known: &Metadata<'_>, r: &Relation, to: &str, last: (&'static str, Cell)) -> SparseRow {
+fn grant(metadata: &Metadata<'_>, r: &Relation, to: &str, last: (&'static str, Cell)) -> SparseRow {
     vec![
-        ("grantor", text(&known.scope.session_settings.user)),
+        ("grantor", text(&metadata.scope.session_settings.user)),
         ("grantee", text(to)),
-        ("table_catalog", text(&known.scope.slug)),
+        ("table_catalog", text(&metadata.scope.slug)),
         ("table_schema", text(&r.schema)),
         ("table_name", text(&r.name)),
         ("privilege_type", text("SELECT")),
@@ -128,18 +128,18 @@ fn grant(known: &Metadata<'_>, r: &Relation, to: &str, last: (&'static str, Cell
     ]
 }
 
-fn privileges(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let readers = policies::readers(known.scope)?;
+fn privileges(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let readers = policies::readers(metadata.scope)?;
     let mut out = Vec::new();
-    let user = &known.scope.session_settings.user;
-    let can_write = known.can_write()?;
-    for r in listed(known) {
+    let user = &metadata.scope.session_settings.user;
+    let can_write = metadata.can_write()?;
+    for r in listed(metadata) {
         let others = readers.get(&(r.schema.clone(), r.name.clone())).into_iter().flatten();
         for to in others.filter(|name| *name != user).chain([user]) {
-            out.push(grant(known, r, to, ("with_hierarchy", text("YES"))));
+            out.push(grant(metadata, r, to, ("with_hierarchy", text("YES"))));
         }
         for privilege in WRITE_PRIVILEGES.iter().filter(|_| can_write && r.sql_table().is_some()) {
-            let mut row = grant(known, r, user, ("with_hierarchy", text("NO")));
+            let mut row = grant(metadata, r, user, ("with_hierarchy", text("NO")));
             row.push(("privilege_type", text(privilege)));
             out.push(row);
         }
@@ -147,14 +147,14 @@ fn privileges(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     Ok(out)
 }
 
-fn column_privileges(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+fn column_privileges(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
-    for r in listed(known).filter(|r| r.schema != NAME) {
-        for field in r.columns(known.scope)?.fields() {
+    for r in listed(metadata).filter(|r| r.schema != NAME) {
+        for field in r.columns(metadata.scope)?.fields() {
             out.push(grant(
-                known,
+                metadata,
                 r,
-                &known.scope.session_settings.user,
+                &metadata.scope.session_settings.user,
                 ("column_name", text(field.name())),
             ));
         }
@@ -162,9 +162,9 @@ fn column_privileges(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     Ok(out)
 }
 
-fn tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let catalog = &known.scope.slug;
-    let is_postgres = known.scope.session_settings.is_postgres;
+fn tables(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let catalog = &metadata.scope.slug;
+    let is_postgres = metadata.scope.session_settings.is_postgres;
     let row = |schema: &str, name: &str, r: Option<&Relation>| {
         let kind = if r.is_some_and(|r| r.query().is_some()) || (is_postgres && schema == NAME) {
             "VIEW"
@@ -182,17 +182,17 @@ fn tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("is_typed", text("NO")),
         ]
     };
-    let own =
-        listed(known).filter(|r| r.schema != NAME || !ENGINE_TABLES.contains(&r.name.as_str()));
-    let own = own.map(|r| row(&r.schema, &r.name, Some(r)));
-    Ok(own.chain(ENGINE_TABLES.iter().map(|name| row(NAME, name, None))).collect())
+    let relations =
+        listed(metadata).filter(|r| r.schema != NAME || !ENGINE_TABLES.contains(&r.name.as_str()));
+    let rows = relations.map(|r| row(&r.schema, &r.name, Some(r)));
+    Ok(rows.chain(ENGINE_TABLES.iter().map(|name| row(NAME, name, None))).collect())
 }
 
-fn schemata(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let mut names = schemas(known.scope)?;
+fn schemata(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let mut names = schemas(metadata.scope)?;
     names.retain(|name| name != NAME && name != "pg_catalog");
     names.sort_unstable();
     let row =
-        |name: String| vec![("catalog_name", text(&known.scope.slug)), ("schema_name", text(name))];
+        |name: String| vec![("catalog_name", text(&metadata.scope.slug)), ("schema_name", text(name))];
     Ok(names.into_iter().map(row).collect())
 }

@@ -43,10 +43,10 @@ pub(crate) struct Columns<'a> {
 }
 
 impl<'a> Columns<'a> {
-    pub(crate) fn new(known: &'a Metadata<'a>) -> Result<Self> {
-        let views = known.scope.saved_views()?;
-        let path = SearchPath::of(known.scope);
-        Ok(Self { known, silver: own_keys(known)?, path, sequences: views.sequences(), views })
+    pub(crate) fn new(metadata: &'a Metadata<'a>) -> Result<Self> {
+        let views = metadata.scope.saved_views()?;
+        let path = SearchPath::of(metadata.scope);
+        Ok(Self { known: metadata, silver: own_keys(metadata)?, path, sequences: views.sequences(), views })
     }
 
     /// Files declare even the primary key as nullable.
@@ -59,12 +59,12 @@ impl<'a> Columns<'a> {
     }
 
     /// Returns a sequence's name, with its schema unless the search path finds it.
-    fn sequence_name(&self, own: &Placed) -> String {
-        let namesakes = self.sequences.iter().filter(|s| s.sequence.name == own.sequence.name);
+    fn sequence_name(&self, placed: &Placed) -> String {
+        let namesakes = self.sequences.iter().filter(|s| s.sequence.name == placed.sequence.name);
         let first = namesakes.filter_map(|other| self.path.rank(&other.schema)).min();
-        match first.is_some() && first == self.path.rank(&own.schema) {
-            true => quoted(&own.sequence.name),
-            false => qualified(&own.schema, &own.sequence.name),
+        match first.is_some() && first == self.path.rank(&placed.schema) {
+            true => quoted(&placed.sequence.name),
+            false => qualified(&placed.schema, &placed.sequence.name),
         }
     }
 
@@ -75,7 +75,7 @@ impl<'a> Columns<'a> {
         let owned =
             self.sequences.iter().filter(|s| table.is_some() && s.table.as_deref() == table);
         let identities: Vec<_> =
-            owned.map(|own| &own.sequence).filter(|own| own.identity.is_some()).collect();
+            owned.map(|placed| &placed.sequence).filter(|sequence| sequence.identity.is_some()).collect();
         let column = |(field, number): (&Arc<Field>, i64)| {
             let name = field.name();
             let of = r.type_of(scope, field);
@@ -86,7 +86,7 @@ impl<'a> Columns<'a> {
                     self.sequence_name(used)
                 })
             });
-            let identity = identities.iter().copied().find(|own| own.column.as_ref() == Some(name));
+            let identity = identities.iter().copied().find(|sequence| sequence.column.as_ref() == Some(name));
             Column {
                 field: Arc::clone(field),
                 number,
@@ -101,13 +101,13 @@ impl<'a> Columns<'a> {
     }
 }
 
-pub(super) fn attributes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let columns = Columns::new(known)?;
+pub(super) fn attributes(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let columns = Columns::new(metadata)?;
     let mut out = Vec::new();
-    for r in &known.relations {
+    for r in &metadata.relations {
         for column in columns.of(r)? {
             let mut row = attribute(r.oid, column.field.name(), column.number, column.of);
-            let identity = match column.identity.and_then(|own| own.identity) {
+            let identity = match column.identity.and_then(|sequence| sequence.identity) {
                 Some(Identity::Always) => "a",
                 Some(Identity::ByDefault) => "d",
                 None => "",
@@ -120,10 +120,10 @@ pub(super) fn attributes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             out.push(row);
         }
     }
-    for key in keys(known)? {
+    for key in keys(metadata)? {
         let Some((index, oid)) = key.index.as_ref().zip(key.index_oid()) else { continue };
-        let Some(table) = known.by_oid(key.table.oid) else { continue };
-        let all = indexes::columns(known, table, index)?.into_iter().zip(1..);
+        let Some(table) = metadata.by_oid(key.table.oid) else { continue };
+        let all = indexes::columns(metadata, table, index)?.into_iter().zip(1..);
         out.extend(all.map(|(column, at)| attribute(oid, &column.name, at, column.of)));
     }
     Ok(out)
@@ -147,12 +147,12 @@ fn attribute(relation: i64, name: &str, position: i64, (oid, digits): (i64, i64)
 
 /// Visits each column that has a default, with its table and the default's OID.
 fn each_default(
-    known: &Metadata<'_>,
+    metadata: &Metadata<'_>,
     mut visit: impl FnMut(&Relation, &Column<'_>, i64),
 ) -> Result<()> {
-    let columns = Columns::new(known)?;
+    let columns = Columns::new(metadata)?;
     let mut oids = Oids::default();
-    for r in known.relations.iter().filter(|r| r.sql_table().is_some()) {
+    for r in metadata.relations.iter().filter(|r| r.sql_table().is_some()) {
         for column in columns.of(r)?.iter().filter(|column| column.default.is_some()) {
             visit(r, column, oids.take(r, column.field.name()));
         }
@@ -160,9 +160,9 @@ fn each_default(
     Ok(())
 }
 
-pub(super) fn defaults(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+pub(super) fn defaults(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
-    each_default(known, |table, column, oid| {
+    each_default(metadata, |table, column, oid| {
         out.push(vec![
             ("oid", number(oid)),
             ("adrelid", number(table.oid)),
@@ -174,18 +174,18 @@ pub(super) fn defaults(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 }
 
 /// Links defaults to their columns and sequences, so that a dump creates these first.
-pub(super) fn dependencies(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let sequences = known.relations.iter().filter(|r| r.sequence().is_some());
+pub(super) fn dependencies(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let sequences = metadata.relations.iter().filter(|r| r.sequence().is_some());
     let sequences: HashMap<_, _> =
         sequences.map(|r| ((r.schema.clone(), r.name.clone()), r.oid)).collect();
     let mut out = Vec::new();
-    each_default(known, |table, column, oid| {
-        let own = ("pg_attrdef", oid);
-        let mut row = dependency(own, ("pg_class", table.oid), "a");
+    each_default(metadata, |table, column, oid| {
+        let dependent = ("pg_attrdef", oid);
+        let mut row = dependency(dependent, ("pg_class", table.oid), "a");
         row.push(("refobjsubid", number(column.number)));
         out.push(row);
         let used = column.uses.iter().filter_map(|name| sequences.get(name));
-        out.extend(used.map(|oid| dependency(own, ("pg_class", *oid), "n")));
+        out.extend(used.map(|oid| dependency(dependent, ("pg_class", *oid), "n")));
     })?;
     Ok(out)
 }

@@ -16,7 +16,7 @@ fn column_list(columns: &[String]) -> String {
 }
 
 /// Returns a constraint as `ALTER TABLE ... ADD` takes it.
-pub(crate) fn definition(known: &Metadata<'_>, key: &Key, is_pretty: bool) -> Option<String> {
+pub(crate) fn definition(metadata: &Metadata<'_>, key: &Key, is_pretty: bool) -> Option<String> {
     let columns = column_list(&key.columns);
     let options = key.options;
     let mut sql = match &key.kind {
@@ -26,8 +26,8 @@ pub(crate) fn definition(known: &Metadata<'_>, key: &Key, is_pretty: bool) -> Op
         KeyKind::Check(sql) => format!("CHECK ({})", expressions::shown(sql, is_pretty)),
         KeyKind::Foreign(target) => {
             let name = quoted(&target.table.name);
-            let is_bare = known.scope.session_settings.is_postgres
-                && find(known.scope, &known.relations, &name)
+            let is_bare = metadata.scope.session_settings.is_postgres
+                && find(metadata.scope, &metadata.relations, &name)
                     .is_some_and(|r| r.oid == target.table.oid);
             let name =
                 if is_bare { name } else { qualified(&target.table.schema, &target.table.name) };
@@ -59,8 +59,8 @@ fn action_code(action: ReferentialAction) -> Cell {
     })
 }
 
-pub(super) fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let all = keys(known)?;
+pub(super) fn rows(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let all = keys(metadata)?;
     let mut out = Vec::new();
     for key in &all {
         let kind = match key.kind {
@@ -81,7 +81,7 @@ pub(super) fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("conrelid", number(key.table.oid)),
             ("conindid", number(key.target(&all).unwrap_or(key).index_oid().unwrap_or(0))),
             ("conislocal", Cell::Flag(true)),
-            ("conkey", places(known, key.table.oid, &key.columns)?),
+            ("conkey", places(metadata, key.table.oid, &key.columns)?),
         ];
         match &key.kind {
             KeyKind::Check(sql) => row.push(("conbin", text(expressions::shown(sql, false)))),
@@ -90,7 +90,7 @@ pub(super) fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
                 ("confupdtype", action_code(key.options.on_update)),
                 ("confdeltype", action_code(key.options.on_delete)),
                 ("confmatchtype", text(if key.options.is_full { "f" } else { "s" })),
-                ("confkey", places(known, target.table.oid, &target.columns)?),
+                ("confkey", places(metadata, target.table.oid, &target.columns)?),
             ]),
             _ => {}
         }
@@ -101,18 +101,18 @@ pub(super) fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 
 /// Links constraints and indexes to their tables, and each foreign key to the index that it
 /// references, which is how older drivers find it.
-pub(super) fn dependencies(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let all = keys(known)?;
+pub(super) fn dependencies(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let all = keys(metadata)?;
     let mut out = Vec::new();
     for key in &all {
-        let own = ("pg_constraint", key.oid);
+        let constraint = ("pg_constraint", key.oid);
         let table = ("pg_class", key.table.oid);
         let index = key.index_oid().map(|oid| ("pg_class", oid));
         if key.is_constraint() {
             let referenced = key.target(&all).and_then(Key::index_oid);
-            out.push(dependency(own, table, "a"));
-            out.extend(index.map(|index| dependency(index, own, "i")));
-            out.extend(referenced.map(|oid| dependency(own, ("pg_class", oid), "n")));
+            out.push(dependency(constraint, table, "a"));
+            out.extend(index.map(|index| dependency(index, constraint, "i")));
+            out.extend(referenced.map(|oid| dependency(constraint, ("pg_class", oid), "n")));
         } else {
             out.extend(index.map(|index| dependency(index, table, "a")));
         }
@@ -121,9 +121,9 @@ pub(super) fn dependencies(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 }
 
 /// Returns the `pg_attribute.attnum` of each column.
-fn places(known: &Metadata<'_>, table: i64, columns: &[String]) -> Result<Cell> {
-    let Some(r) = known.by_oid(table) else { return Ok(Cell::Null) };
-    let schema = r.columns(known.scope)?;
+fn places(metadata: &Metadata<'_>, table: i64, columns: &[String]) -> Result<Cell> {
+    let Some(r) = metadata.by_oid(table) else { return Ok(Cell::Null) };
+    let schema = r.columns(metadata.scope)?;
     Ok(Cell::Numbers(
         columns.iter().filter_map(|c| Some(schema.index_of(c).ok()? as i64 + 1)).collect(),
     ))

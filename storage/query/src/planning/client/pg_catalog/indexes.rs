@@ -51,18 +51,18 @@ fn parts(index: &Index) -> impl Iterator<Item = &String> {
 }
 
 pub(super) fn columns(
-    known: &Metadata<'_>,
+    metadata: &Metadata<'_>,
     table: &Relation,
     index: &Index,
 ) -> Result<Vec<IndexColumn>> {
-    let schema = table.columns(known.scope)?;
+    let schema = table.columns(metadata.scope)?;
     let column = |sql: &String| match column_named(bare(sql))
         .and_then(|name| schema.column_with_name(&name))
     {
         Some((at, field)) => IndexColumn {
             name: field.name().clone(),
             number: at as i64 + 1,
-            of: table.type_of(known.scope, field),
+            of: table.type_of(metadata.scope, field),
         },
         None => IndexColumn {
             name: function_of(sql).unwrap_or_else(|| "expr".to_owned()),
@@ -74,8 +74,8 @@ pub(super) fn columns(
 }
 
 pub(super) fn method_oid(index: &Index) -> i64 {
-    let found = METHODS.iter().find(|(name, _)| index.method.eq_ignore_ascii_case(name));
-    found.map_or(BTREE, |(_, oid)| *oid)
+    let method = METHODS.iter().find(|(name, _)| index.method.eq_ignore_ascii_case(name));
+    method.map_or(BTREE, |(_, oid)| *oid)
 }
 
 /// Returns the column or expression at a position, which starts at 1.
@@ -141,13 +141,13 @@ pub(super) fn classes() -> Vec<SparseRow> {
     scalars.chain([("array", ANY_ARRAY)]).map(row).collect()
 }
 
-fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+fn rows(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
-    for key in keys(known)? {
-        let Some((index, table)) = key.index.as_ref().zip(known.by_oid(key.table.oid)) else {
+    for key in keys(metadata)? {
+        let Some((index, table)) = key.index.as_ref().zip(metadata.by_oid(key.table.oid)) else {
             continue;
         };
-        let columns = columns(known, table, index)?;
+        let columns = columns(metadata, table, index)?;
         let width = index.parts.len();
         let computed = parts(index).zip(&columns).filter(|(_, column)| column.number == 0);
         let computed: Vec<_> = computed.map(|(sql, _)| expressions::shown(sql, false)).collect();
@@ -174,7 +174,7 @@ fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     Ok(out)
 }
 
-fn definitions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+fn definitions(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let row = |key: &Key| {
         Some(vec![
             ("indexdef", text(definition(key, false)?)),
@@ -183,10 +183,10 @@ fn definitions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("indexname", text(&key.name)),
         ])
     };
-    Ok(keys(known)?.iter().filter_map(row).collect())
+    Ok(keys(metadata)?.iter().filter_map(row).collect())
 }
 
-fn statistics(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+fn statistics(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let row = |key: &Key| {
         Some(vec![
             ("indexrelid", number(key.index_oid()?)),
@@ -196,5 +196,5 @@ fn statistics(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("indexrelname", text(&key.name)),
         ])
     };
-    Ok(keys(known)?.iter().filter_map(row).collect())
+    Ok(keys(metadata)?.iter().filter_map(row).collect())
 }

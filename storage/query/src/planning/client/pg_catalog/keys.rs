@@ -120,13 +120,13 @@ impl Key {
 
 /// Returns the primary and business keys of Silver. On the PostgreSQL listener, they have only
 /// listed columns.
-pub(crate) fn own_keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
-    let scope = known.scope;
+pub(crate) fn own_keys(metadata: &Metadata<'_>) -> Result<Vec<Key>> {
+    let scope = metadata.scope;
     let mut out = Vec::new();
     let is_postgres = scope.session_settings.is_postgres;
     let business =
         is_postgres.then(|| scope.keys.business(&scope.catalog, scope.tenant)).transpose()?;
-    for r in known.relations.iter().filter(|r| r.schema == SILVER) {
+    for r in metadata.relations.iter().filter(|r| r.schema == SILVER) {
         let primary = scope.keys.primary(&scope.catalog, scope.tenant, &r.name)?;
         let mut unique = vec![primary];
         if let Some(business) = &business {
@@ -142,16 +142,16 @@ pub(crate) fn own_keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
 }
 
 /// Returns all constraints and indexes.
-pub(crate) fn keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
-    let mut out = of_silver(known)?;
-    out.extend(of_sql_tables(known)?);
+pub(crate) fn keys(metadata: &Metadata<'_>) -> Result<Vec<Key>> {
+    let mut out = of_silver(metadata)?;
+    out.extend(of_sql_tables(metadata)?);
     Ok(out)
 }
 
-fn of_silver(known: &Metadata<'_>) -> Result<Vec<Key>> {
-    let scope = known.scope;
-    let mut out = own_keys(known)?;
-    let silver: Vec<&Relation> = known.relations.iter().filter(|r| r.schema == SILVER).collect();
+fn of_silver(metadata: &Metadata<'_>) -> Result<Vec<Key>> {
+    let scope = metadata.scope;
+    let mut out = own_keys(metadata)?;
+    let silver: Vec<&Relation> = metadata.relations.iter().filter(|r| r.schema == SILVER).collect();
     let named = |name: &str| silver.iter().copied().find(|r| r.name == name);
     let foreign = scope.keys.foreign(&scope.catalog, scope.tenant)?;
     let unique = |all: &[Key], table: &str, column: &String| {
@@ -187,11 +187,11 @@ fn add(all: &mut Vec<Key>, table: &Relation, kind: KeyKind, columns: Vec<String>
 }
 
 /// A foreign key is omitted if the user cannot read the table that it references.
-fn of_sql_tables(known: &Metadata<'_>) -> Result<Vec<Key>> {
-    let views = known.scope.saved_views()?;
+fn of_sql_tables(metadata: &Metadata<'_>) -> Result<Vec<Key>> {
+    let views = metadata.scope.saved_views()?;
     let mut oids = Oids::default();
     let mut out = Vec::new();
-    let tables = known.relations.iter().filter_map(|r| Some((r.sql_table()?, r)));
+    let tables = metadata.relations.iter().filter_map(|r| Some((r.sql_table()?, r)));
     let by_key: HashMap<&str, &Relation> = tables.clone().collect();
     for (key, r) in tables {
         for ListedConstraint { name, kind, options, comment } in views.constraints_of(key).named {
@@ -203,14 +203,14 @@ fn of_sql_tables(known: &Metadata<'_>) -> Result<Vec<Key>> {
                     let columns = used_columns(r, &sql);
                     (KeyKind::Check(sql), columns)
                 }
-                ConstraintKind::Foreign(own) => {
-                    let Some(parent) = by_key.get(own.parent.as_str()) else { continue };
+                ConstraintKind::Foreign(foreign) => {
+                    let Some(parent) = by_key.get(foreign.parent.as_str()) else { continue };
                     let table = TableName::from(*parent);
-                    let target = Target { table, columns: own.referenced, key: own.target };
-                    (KeyKind::Foreign(target), own.columns)
+                    let target = Target { table, columns: foreign.referenced, key: foreign.target };
+                    (KeyKind::Foreign(target), foreign.columns)
                 }
-                ConstraintKind::Index(own) => {
-                    index = Some(own);
+                ConstraintKind::Index(definition) => {
+                    index = Some(definition);
                     (KeyKind::Index, Vec::new())
                 }
             };

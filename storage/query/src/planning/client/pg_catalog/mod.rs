@@ -38,13 +38,13 @@ pub(super) static TABLES: &[Generator] = &[
     Generator { name: "pg_description", rows: descriptions },
     Generator { name: "pg_policies", rows: policies::rows },
     Generator { name: "pg_policy", rows: policies::records },
-    Generator { name: "pg_stats", rows: |known| Ok(statistics::rows(known)) },
+    Generator { name: "pg_stats", rows: |metadata| Ok(statistics::rows(metadata)) },
     Generator {
         name: "pg_tables",
-        rows: |known| {
-            let rules = known.scope.resources.access_rules(known.scope.tenant)?;
-            let owner = &known.scope.session_settings.user;
-            let indexed = indexed_tables(&keys::keys(known)?);
+        rows: |metadata| {
+            let rules = metadata.scope.resources.access_rules(metadata.scope.tenant)?;
+            let owner = &metadata.scope.session_settings.user;
+            let indexed = indexed_tables(&keys::keys(metadata)?);
             let row = |r: &Relation| {
                 vec![
                     ("schemaname", text(&r.schema)),
@@ -54,14 +54,14 @@ pub(super) static TABLES: &[Generator] = &[
                     ("rowsecurity", policies::is_enabled(&rules, r)),
                 ]
             };
-            Ok(known.relations.iter().filter(|r| r.kind() == "r").map(row).collect())
+            Ok(metadata.relations.iter().filter(|r| r.kind() == "r").map(row).collect())
         },
     },
     Generator { name: "pg_stat_all_tables", rows: row_counts },
     Generator { name: "pg_stat_user_tables", rows: row_counts },
 ];
 
-fn row_counts(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+fn row_counts(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let row = |r: &Relation| {
         vec![
             ("relid", number(r.oid)),
@@ -70,7 +70,7 @@ fn row_counts(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("n_live_tup", number(r.rows())),
         ]
     };
-    Ok(known.relations.iter().filter(|r| r.rows() >= 0).map(row).collect())
+    Ok(metadata.relations.iter().filter(|r| r.rows() >= 0).map(row).collect())
 }
 
 /// Returns the OID of a table in `pg_catalog`.
@@ -89,11 +89,11 @@ fn dependency(object: (&str, i64), on: (&str, i64), kind: &str) -> SparseRow {
     ]
 }
 
-fn dependencies(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let mut out = constraints::dependencies(known)?;
-    out.extend(columns::dependencies(known)?);
-    out.extend(sequences::dependencies(known)?);
-    out.extend(views::dependencies(known));
+fn dependencies(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let mut out = constraints::dependencies(metadata)?;
+    out.extend(columns::dependencies(metadata)?);
+    out.extend(sequences::dependencies(metadata)?);
+    out.extend(views::dependencies(metadata));
     Ok(out)
 }
 
@@ -116,9 +116,9 @@ fn class(oid: i64, schema: &str, name: &str, kind: &str) -> SparseRow {
 }
 
 /// Lists relations and indexes.
-fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let scope = known.scope;
-    let keys = keys::keys(known)?;
+fn classes(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let scope = metadata.scope;
+    let keys = keys::keys(metadata)?;
     let indexed = indexed_tables(&keys);
     let mut linked = HashSet::new();
     let mut checks = HashMap::new();
@@ -131,9 +131,9 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     }
     let rules = scope.resources.access_rules(scope.tenant)?;
     let user = &scope.session_settings.user;
-    let can_write = known.can_write()?;
-    let mut out = Vec::with_capacity(known.relations.len());
-    for r in &known.relations {
+    let can_write = metadata.can_write()?;
+    let mut out = Vec::with_capacity(metadata.relations.len());
+    for r in &metadata.relations {
         let mut row = class(r.oid, &r.schema, &r.name, r.kind());
         // Clients would divide a table with pages into ranges of `ctid`.
         if !scope.session_settings.is_postgres {
@@ -170,7 +170,7 @@ fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 }
 
 /// Lists the descriptions of relations, columns, constraints and indexes.
-fn descriptions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+fn descriptions(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let row = |(catalog, oid): (&str, i64), at: i64, description: &str| {
         vec![
             ("objoid", number(oid)),
@@ -180,21 +180,21 @@ fn descriptions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         ]
     };
     let mut out = Vec::new();
-    for r in &known.relations {
-        let columns = r.columns(known.scope)?;
+    for r in &metadata.relations {
+        let columns = r.columns(metadata.scope)?;
         let of_columns = columns.fields().iter().map(|f| f.metadata().get("description").cloned());
         for (description, at) in
-            [r.description(known.scope)?].into_iter().chain(of_columns).zip(0..)
+            [r.description(metadata.scope)?].into_iter().chain(of_columns).zip(0..)
         {
-            out.extend(description.map(|own| row(("pg_class", r.oid), at, &own)));
+            out.extend(description.map(|comment| row(("pg_class", r.oid), at, &comment)));
         }
     }
     // A dump would remove PostgreSQL's comment if it were missing.
-    if schemas(known.scope)?.iter().any(|name| name == PUBLIC) {
+    if schemas(metadata.scope)?.iter().any(|name| name == PUBLIC) {
         out.push(row(("pg_namespace", schema_oid(PUBLIC)), 0, "standard public schema"));
     }
-    for key in keys::keys(known)? {
-        out.extend(key.comment.as_ref().map(|own| row(key.address(), 0, own)));
+    for key in keys::keys(metadata)? {
+        out.extend(key.comment.as_ref().map(|comment| row(key.address(), 0, comment)));
     }
     Ok(out)
 }

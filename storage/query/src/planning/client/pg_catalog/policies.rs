@@ -17,8 +17,8 @@ use crate::relations::views;
 
 /// Returns whether a relation has row security. Its changes and earlier days share it.
 pub(super) fn is_enabled(rules: &AccessRules, r: &Relation) -> Cell {
-    let own = |name: &str| rules.row_security.get(&format!("{}.{name}", r.schema));
-    Cell::Flag(own(&r.name).or_else(|| own(views::base(&r.name))).is_some_and(|own| own.is_enabled))
+    let security_of = |name: &str| rules.row_security.get(&format!("{}.{name}", r.schema));
+    Cell::Flag(security_of(&r.name).or_else(|| security_of(views::base(&r.name))).is_some_and(|security| security.is_enabled))
 }
 
 /// Only administrators see policies, because they name users and can quote values. A dump has none,
@@ -76,20 +76,20 @@ fn roles_of(scope: &Scope, policy: &RowPolicy) -> Result<BTreeMap<i64, String>> 
 pub(in crate::planning::client) fn roles(scope: &Scope) -> Result<BTreeMap<i64, String>> {
     let rules = visible_rules(scope)?;
     let mut all = BTreeMap::new();
-    for policy in rules.row_security.values().flat_map(|own| own.policies.values()) {
+    for policy in rules.row_security.values().flat_map(|security| security.policies.values()) {
         all.extend(roles_of(scope, policy)?.into_iter().filter(|(oid, _)| *oid > OWNER));
     }
     Ok(all)
 }
 
 /// Returns the rows of `pg_policy`.
-pub(super) fn records(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let rules = visible_rules(known.scope)?;
+pub(super) fn records(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let rules = visible_rules(metadata.scope)?;
     let mut out = Vec::new();
-    for r in &known.relations {
+    for r in &metadata.relations {
         let table = format!("{}.{}", r.schema, r.name);
         for (name, policy) in
-            rules.row_security.get(&table).into_iter().flat_map(|own| &own.policies)
+            rules.row_security.get(&table).into_iter().flat_map(|security| &security.policies)
         {
             out.push(vec![
                 ("oid", number(oid_of(&table, name))),
@@ -97,7 +97,7 @@ pub(super) fn records(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
                 ("polrelid", number(r.oid)),
                 ("polcmd", text("r")),
                 ("polpermissive", Cell::Flag(!policy.is_restrictive)),
-                ("polroles", Cell::Numbers(roles_of(known.scope, policy)?.into_keys().collect())),
+                ("polroles", Cell::Numbers(roles_of(metadata.scope, policy)?.into_keys().collect())),
                 ("polqual", text(&policy.condition)),
             ]);
         }
@@ -106,13 +106,13 @@ pub(super) fn records(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 }
 
 /// Returns the rows of `pg_policies`.
-pub(super) fn rows(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let rules = visible_rules(known.scope)?;
+pub(super) fn rows(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let rules = visible_rules(metadata.scope)?;
     let mut out = Vec::new();
-    for (table, own) in &rules.row_security {
+    for (table, security) in &rules.row_security {
         let (schema, table) = table.split_once('.').unwrap_or_default();
-        for (name, policy) in &own.policies {
-            let mut roles = Vec::from_iter(roles_of(known.scope, policy)?.into_values());
+        for (name, policy) in &security.policies {
+            let mut roles = Vec::from_iter(roles_of(metadata.scope, policy)?.into_values());
             roles.sort();
             out.push(vec![
                 ("schemaname", text(schema)),

@@ -16,8 +16,8 @@ pub(crate) static TABLES: &[Generator] = &[
     Generator { name: "sequences", rows: standard },
 ];
 
-fn all<'a>(known: &'a Metadata<'_>) -> impl Iterator<Item = (&'a Relation, &'a Sequence)> {
-    known.relations.iter().filter_map(|r| Some((r, &r.sequence()?.sequence)))
+fn all<'a>(metadata: &'a Metadata<'_>) -> impl Iterator<Item = (&'a Relation, &'a Sequence)> {
+    metadata.relations.iter().filter_map(|r| Some((r, &r.sequence()?.sequence)))
 }
 
 /// Returns the last value that was taken. Viewers get none, because it counts hidden rows too.
@@ -29,77 +29,77 @@ pub(crate) fn last_value(scope: &Scope, sequence: &Sequence) -> Result<Option<i6
     Ok(position.is_called.then_some(position.value))
 }
 
-fn records(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let row = |(r, own): (&Relation, &Sequence)| {
+fn records(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let row = |(r, sequence): (&Relation, &Sequence)| {
         vec![
             ("seqrelid", number(r.oid)),
-            ("seqtypid", maybe_number(types::by_name(own.kind.name()))),
-            ("seqstart", number(own.start)),
-            ("seqincrement", number(own.rule.increment)),
-            ("seqmax", number(own.rule.max)),
-            ("seqmin", number(own.rule.min)),
-            ("seqcache", number(own.cache)),
-            ("seqcycle", Cell::Flag(own.rule.cycles)),
+            ("seqtypid", maybe_number(types::by_name(sequence.kind.name()))),
+            ("seqstart", number(sequence.start)),
+            ("seqincrement", number(sequence.rule.increment)),
+            ("seqmax", number(sequence.rule.max)),
+            ("seqmin", number(sequence.rule.min)),
+            ("seqcache", number(sequence.cache)),
+            ("seqcycle", Cell::Flag(sequence.rule.cycles)),
         ]
     };
-    Ok(all(known).map(row).collect())
+    Ok(all(metadata).map(row).collect())
 }
 
-fn summaries(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let row = |(r, own): (&Relation, &Sequence)| {
+fn summaries(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let row = |(r, sequence): (&Relation, &Sequence)| {
         Ok(vec![
             ("schemaname", text(&r.schema)),
             ("sequencename", text(&r.name)),
-            ("sequenceowner", text(&known.scope.session_settings.user)),
-            ("data_type", text(own.kind.name())),
-            ("start_value", number(own.start)),
-            ("min_value", number(own.rule.min)),
-            ("max_value", number(own.rule.max)),
-            ("increment_by", number(own.rule.increment)),
-            ("cycle", Cell::Flag(own.rule.cycles)),
-            ("cache_size", number(own.cache)),
-            ("last_value", maybe_number(last_value(known.scope, own)?)),
+            ("sequenceowner", text(&metadata.scope.session_settings.user)),
+            ("data_type", text(sequence.kind.name())),
+            ("start_value", number(sequence.start)),
+            ("min_value", number(sequence.rule.min)),
+            ("max_value", number(sequence.rule.max)),
+            ("increment_by", number(sequence.rule.increment)),
+            ("cycle", Cell::Flag(sequence.rule.cycles)),
+            ("cache_size", number(sequence.cache)),
+            ("last_value", maybe_number(last_value(metadata.scope, sequence)?)),
         ])
     };
-    all(known).map(row).collect()
+    all(metadata).map(row).collect()
 }
 
 /// The standard treats the sequence of an identity column as a part of that column.
-fn standard(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let row = |(r, own): (&Relation, &Sequence)| {
-        let of = types::by_name(own.kind.name()).and_then(types::by_oid);
+fn standard(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let row = |(r, sequence): (&Relation, &Sequence)| {
+        let of = types::by_name(sequence.kind.name()).and_then(types::by_oid);
         vec![
-            ("sequence_catalog", text(&known.scope.slug)),
+            ("sequence_catalog", text(&metadata.scope.slug)),
             ("sequence_schema", text(&r.schema)),
             ("sequence_name", text(&r.name)),
-            ("data_type", text(own.kind.name())),
+            ("data_type", text(sequence.kind.name())),
             ("numeric_precision", maybe_number(of.map(|of| of.length * 8))),
             ("numeric_precision_radix", number(2)),
             ("numeric_scale", number(0)),
-            ("start_value", text(own.start)),
-            ("minimum_value", text(own.rule.min)),
-            ("maximum_value", text(own.rule.max)),
-            ("increment", text(own.rule.increment)),
-            ("cycle_option", text(if own.rule.cycles { "YES" } else { "NO" })),
+            ("start_value", text(sequence.start)),
+            ("minimum_value", text(sequence.rule.min)),
+            ("maximum_value", text(sequence.rule.max)),
+            ("increment", text(sequence.rule.increment)),
+            ("cycle_option", text(if sequence.rule.cycles { "YES" } else { "NO" })),
         ]
     };
-    Ok(all(known).filter(|(_, own)| own.identity.is_none()).map(row).collect())
+    Ok(all(metadata).filter(|(_, sequence)| sequence.identity.is_none()).map(row).collect())
 }
 
 /// Links sequences to their schemas, and to the columns that own them.
-pub(super) fn dependencies(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+pub(super) fn dependencies(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
-    for (r, sequence) in all(known) {
-        let own = ("pg_class", r.oid);
-        out.push(dependency(own, ("pg_namespace", schema_oid(&r.schema)), "n"));
+    for (r, sequence) in all(metadata) {
+        let dependent = ("pg_class", r.oid);
+        out.push(dependency(dependent, ("pg_namespace", schema_oid(&r.schema)), "n"));
         let key = r.sequence().and_then(|placed| placed.table.as_deref());
         let Some((key, column)) = key.zip(sequence.column.as_ref()) else { continue };
-        let Some(table) = known.relations.iter().find(|r| r.sql_table() == Some(key)) else {
+        let Some(table) = metadata.relations.iter().find(|r| r.sql_table() == Some(key)) else {
             continue;
         };
         let kind = if sequence.identity.is_some() { "i" } else { "a" };
-        let at = table.columns(known.scope)?.index_of(column).map_or(0, |at| at + 1);
-        let mut row = dependency(own, ("pg_class", table.oid), kind);
+        let at = table.columns(metadata.scope)?.index_of(column).map_or(0, |at| at + 1);
+        let mut row = dependency(dependent, ("pg_class", table.oid), kind);
         row.push(("refobjsubid", number(at)));
         out.push(row);
     }

@@ -21,16 +21,16 @@ use crate::relations::system::cells::{Cell, maybe, number, text};
 pub(crate) static TABLES: &[Generator] = &[
     Generator {
         name: "pg_namespace",
-        rows: |known| {
+        rows: |metadata| {
             let row = |name: &String| {
                 vec![
                     ("oid", number(schema_oid(name))),
                     ("nspname", text(name)),
                     ("nspowner", number(OWNER)),
-                    ("nspacl", if name == PUBLIC { public_privileges(known) } else { Cell::Null }),
+                    ("nspacl", if name == PUBLIC { public_privileges(metadata) } else { Cell::Null }),
                 ]
             };
-            Ok(schemas(known.scope)?.iter().map(row).collect())
+            Ok(schemas(metadata.scope)?.iter().map(row).collect())
         },
     },
     Generator { name: "pg_type", rows: |_| Ok(type_names::rows()) },
@@ -60,18 +60,18 @@ pub(crate) static TABLES: &[Generator] = &[
     Generator { name: "pg_database", rows: databases },
     Generator {
         name: "pg_settings",
-        rows: |known| Ok(SETTINGS.values().map(|s| setting(known, s)).collect()),
+        rows: |metadata| Ok(SETTINGS.values().map(|s| setting(metadata, s)).collect()),
     },
     Generator { name: "pg_stat_activity", rows: activity },
-    Generator { name: "pg_stat_gssapi", rows: |known| connection(known, |_, _| Vec::new()) },
+    Generator { name: "pg_stat_gssapi", rows: |metadata| connection(metadata, |_, _| Vec::new()) },
     Generator {
         name: "pg_stat_ssl",
-        rows: |known| connection(known, |_, own| vec![("ssl", Cell::Flag(own.is_encrypted))]),
+        rows: |metadata| connection(metadata, |_, backend| vec![("ssl", Cell::Flag(backend.is_encrypted))]),
     },
     Generator {
         name: "pg_stat_database",
-        rows: |known| {
-            Ok(vec![vec![("datid", number(DATABASE)), ("datname", text(&known.scope.slug))]])
+        rows: |metadata| {
+            Ok(vec![vec![("datid", number(DATABASE)), ("datname", text(&metadata.scope.slug))]])
         },
     },
     Generator { name: "pg_timezone_names", rows: |_| Ok(zones()) },
@@ -79,9 +79,9 @@ pub(crate) static TABLES: &[Generator] = &[
     Generator { name: "pg_roles", rows: role },
     Generator {
         name: "pg_user",
-        rows: |known| {
+        rows: |metadata| {
             Ok(vec![vec![
-                ("usename", text(&known.scope.session_settings.user)),
+                ("usename", text(&metadata.scope.session_settings.user)),
                 ("usesysid", number(OWNER)),
             ]])
         },
@@ -89,8 +89,8 @@ pub(crate) static TABLES: &[Generator] = &[
 ];
 
 /// Returns PostgreSQL's initial privileges on `public`. A dump would revoke those that are missing.
-fn public_privileges(known: &Metadata<'_>) -> Cell {
-    let owner = quote::identifier(&known.scope.session_settings.user);
+fn public_privileges(metadata: &Metadata<'_>) -> Cell {
+    let owner = quote::identifier(&metadata.scope.session_settings.user);
     Cell::Texts(vec![format!("{owner}=UC/{owner}"), format!("=U/{owner}")])
 }
 
@@ -101,7 +101,7 @@ fn keyword(word: &str) -> SparseRow {
     vec![("word", text(word)), ("catcode", text(code)), ("catdesc", text(category))]
 }
 
-fn databases(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+fn databases(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let row = |(name, oid): (&String, i64)| {
         vec![
             ("oid", number(oid)),
@@ -117,16 +117,16 @@ fn databases(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
             ("datctype", text("C")),
         ]
     };
-    let backend = known.scope.session_settings.backend.as_ref();
+    let backend = metadata.scope.session_settings.backend.as_ref();
     let alias = backend.and_then(|backend| backend.database_alias.as_ref());
-    Ok([&known.scope.slug].into_iter().chain(alias).zip(DATABASE..).map(row).collect())
+    Ok([&metadata.scope.slug].into_iter().chain(alias).zip(DATABASE..).map(row).collect())
 }
 
 /// Lists only the current user.
-fn role(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let rules = known.scope.resources.access_rules(known.scope.tenant)?;
-    let mut all = policies::roles(known.scope)?;
-    all.insert(OWNER, known.scope.session_settings.user.clone());
+fn role(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let rules = metadata.scope.resources.access_rules(metadata.scope.tenant)?;
+    let mut all = policies::roles(metadata.scope)?;
+    all.insert(OWNER, metadata.scope.session_settings.user.clone());
     let row = |(oid, name): (i64, String)| {
         vec![
             ("oid", number(oid)),
@@ -139,8 +139,8 @@ fn role(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     Ok(all.into_iter().map(row).collect())
 }
 
-fn setting(known: &Metadata<'_>, s: &Setting) -> SparseRow {
-    let now = setting_value(known.scope, s.name).unwrap_or_default();
+fn setting(metadata: &Metadata<'_>, s: &Setting) -> SparseRow {
+    let now = setting_value(metadata.scope, s.name).unwrap_or_default();
     let mut row = vec![
         ("name", text(s.shown)),
         ("source", text(if now == s.default { "default" } else { "session" })),
@@ -167,15 +167,15 @@ fn setting(known: &Metadata<'_>, s: &Setting) -> SparseRow {
 
 /// Lists only the current connection.
 fn connection(
-    known: &Metadata<'_>,
+    metadata: &Metadata<'_>,
     columns: fn(&Metadata<'_>, &Backend) -> SparseRow,
 ) -> Result<Vec<SparseRow>> {
-    let row = |own: &Backend| [vec![("pid", number(own.pid))], columns(known, own)].concat();
-    Ok(known.scope.session_settings.backend.as_deref().map(row).into_iter().collect())
+    let row = |backend: &Backend| [vec![("pid", number(backend.pid))], columns(metadata, backend)].concat();
+    Ok(metadata.scope.session_settings.backend.as_deref().map(row).into_iter().collect())
 }
 
 /// Lists the visible connections of all nodes, and the queries of other protocols.
-fn activity(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+fn activity(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let backend = |pid: i32,
                    user: &str,
                    address: Option<SocketAddr>,
@@ -183,11 +183,11 @@ fn activity(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
                    application: &str| {
         let mut row = vec![
             ("datid", number(DATABASE)),
-            ("datname", text(&known.scope.slug)),
+            ("datname", text(&metadata.scope.slug)),
             ("pid", number(pid)),
             (
                 "usesysid",
-                if user == known.scope.session_settings.user { number(OWNER) } else { Cell::Null },
+                if user == metadata.scope.session_settings.user { number(OWNER) } else { Cell::Null },
             ),
             ("usename", text(user)),
             ("application_name", text(application)),
@@ -201,7 +201,7 @@ fn activity(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         );
         row
     };
-    let running = known.scope.running()?;
+    let running = metadata.scope.running()?;
     let mut rows = BTreeMap::new();
     for c in running.connections {
         let mut row = backend(c.pid, &c.user, c.address, c.connected_at, &c.application);
@@ -252,7 +252,7 @@ fn abbreviations() -> Vec<SparseRow> {
         }
     }
     let common = all.values().filter_map(|uses| {
-        uses.iter().max_by_key(|one| uses.iter().filter(|other| other.fix() == one.fix()).count())
+        uses.iter().max_by_key(|usage| uses.iter().filter(|other| other.fix() == usage.fix()).count())
     });
     common.map(offset_row).collect()
 }

@@ -31,9 +31,9 @@ pub(in crate::planning::client) async fn load(
     Ok(())
 }
 
-pub(super) fn rows(known: &Metadata<'_>) -> Vec<SparseRow> {
+pub(super) fn rows(metadata: &Metadata<'_>) -> Vec<SparseRow> {
     let mut out = Vec::new();
-    for r in &known.relations {
+    for r in &metadata.relations {
         for (name, column) in &r.statistics {
             let Some(distinct) = column.distinct else { continue };
             let present = 1.0 - column.null_fraction;

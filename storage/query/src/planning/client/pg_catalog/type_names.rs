@@ -30,7 +30,7 @@ fn prefix(of: &PgType) -> String {
 }
 
 pub(crate) fn procedure_oid(name: &str) -> Option<i64> {
-    PROCEDURES.iter().find(|(known, _)| known == name).map(|(_, oid)| *oid)
+    PROCEDURES.iter().find(|(procedure, _)| procedure == name).map(|(_, oid)| *oid)
 }
 
 pub(super) fn procedures() -> Vec<SparseRow> {
@@ -52,12 +52,12 @@ pub(super) fn rows() -> Vec<SparseRow> {
         row.extend([("typlen", number(-1)), ("typelem", number(t.oid))]);
         row
     });
-    let own = |t: &PgType| {
+    let base_row = |t: &PgType| {
         let mut row = row(t.oid, t.name, t.category, &prefix(t));
         row.extend([("typlen", number(t.length)), ("typarray", number(t.list))]);
         row
     };
-    TYPES.iter().map(own).chain(lists).collect()
+    TYPES.iter().map(base_row).chain(lists).collect()
 }
 
 fn row(oid: i64, name: &str, category: &str, prefix: &str) -> SparseRow {

@@ -29,8 +29,8 @@ pub(super) fn query(statement: &Statement, is_postgres: bool) -> Option<Statemen
                 [name] => *name,
                 _ => return None,
             };
-            let known = setting(name)?;
-            format!("SELECT current_setting('{}') AS {}", known.name, quoted(known.shown))
+            let definition = setting(name)?;
+            format!("SELECT current_setting('{}') AS {}", definition.name, quoted(definition.shown))
         }
         Statement::ShowSchemas { .. } => {
             "SELECT schema_name FROM information_schema.schemata ORDER BY 1".to_owned()

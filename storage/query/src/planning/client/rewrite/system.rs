@@ -174,7 +174,7 @@ fn rows(factor: &mut TableFactor) -> Option<TableFactor> {
     };
     let values = operands(&args.as_ref()?.args)?;
     let function = last(name);
-    let own = alias.clone().unwrap_or_else(|| TableAlias {
+    let table_alias = alias.clone().unwrap_or_else(|| TableAlias {
         explicit: true,
         name: Ident::new(&function),
         columns: Vec::new(),
@@ -192,14 +192,14 @@ fn rows(factor: &mut TableFactor) -> Option<TableFactor> {
             let view = Ident::new(function.replace("show_all_", ""));
             *name = ObjectName::from(vec![Ident::new("pg_catalog"), view]);
             *args = None;
-            *alias = Some(own);
+            *alias = Some(table_alias);
             return None;
         }
         ("pg_options_to_table", 1) => "(SELECT split_part(__o, '=', 1) AS option_name, \
              substr(__o, strpos(__o, '=') + 1) AS option_value FROM unnest($1) AS __options(__o))"
             .to_owned(),
-        (other, count) => format!("(SELECT {} AS {})", template(other, count)?, own.name),
+        (other, count) => format!("(SELECT {} AS {})", template(other, count)?, table_alias.name),
     };
     let Expr::Subquery(subquery) = from_template(&query, values)? else { return None };
-    Some(TableFactor::Derived { lateral: false, subquery, alias: Some(own), sample: None })
+    Some(TableFactor::Derived { lateral: false, subquery, alias: Some(table_alias), sample: None })
 }

@@ -26,11 +26,11 @@ pub(super) fn order(comparison: &mut Expr) {
         Expr::Between { expr, low, high, .. } => vec![expr, low, high],
         _ => return,
     };
-    let is_cast = |own: &Expr| as_call(own).is_some_and(|(name, _)| name == TID_IN);
-    let is_text = |own: &Expr| matches!(own, Expr::Value(text) if text.value.clone().into_string().is_some_and(|text| parse_tid(&text).is_some()));
-    let has = |test: &dyn Fn(&Expr) -> bool| operands.iter().any(|own| test(own));
+    let is_cast = |operand: &Expr| as_call(operand).is_some_and(|(name, _)| name == TID_IN);
+    let is_text = |operand: &Expr| matches!(operand, Expr::Value(text) if text.value.clone().into_string().is_some_and(|text| parse_tid(&text).is_some()));
+    let has = |test: &dyn Fn(&Expr) -> bool| operands.iter().any(|operand| test(operand));
     if has(&is_cast) || has(&is_ctid) && has(&is_text) {
-        for operand in operands.into_iter().filter(|own| !is_ctid(own)) {
+        for operand in operands.into_iter().filter(|operand| !is_ctid(operand)) {
             **operand = call(TID_KEY, vec![take_expr(operand)]);
         }
     }

@@ -33,8 +33,8 @@ pub(crate) static TABLES: LazyLock<Vec<MetaTable>> = LazyLock::new(|| {
 pub(crate) fn table(schema: &str, name: &str) -> Option<&'static MetaTable> {
     static BY_NAME: LazyLock<HashMap<&str, &MetaTable>> =
         LazyLock::new(|| TABLES.iter().map(|table| (table.name, table)).collect());
-    let found = BY_NAME.get(name.to_ascii_lowercase().as_str()).copied();
-    found.filter(|table| table.schema.eq_ignore_ascii_case(schema))
+    let named = BY_NAME.get(name.to_ascii_lowercase().as_str()).copied();
+    named.filter(|table| table.schema.eq_ignore_ascii_case(schema))
 }
 
 /// The name and declared type of a column.
@@ -172,35 +172,35 @@ impl MetaTable {
     }
 
     /// Generates the columns at these positions.
-    pub(super) fn read(&self, known: &Metadata<'_>, projection: &[usize]) -> Result<RecordBatch> {
+    pub(super) fn read(&self, metadata: &Metadata<'_>, projection: &[usize]) -> Result<RecordBatch> {
         let default = |at: &usize| match self.columns[*at] {
             ("tableoid", _) => Cell::Number(self.oid),
             // Every row appears new, so a client that refreshes by age misses no change.
-            ("xmin", _) => number(known.scope.version),
+            ("xmin", _) => number(metadata.scope.version),
             (_, "bool") => Cell::Flag(false),
             (_, "int" | "int2" | "int4" | "oid" | "xid") => Cell::Number(0),
             (_, "char") => Cell::Text(String::new()),
             _ => Cell::Null,
         };
-        let layout = self.layout(known.scope);
+        let layout = self.layout(metadata.scope);
         let kinds: Vec<_> = projection.iter().map(|at| layout.kinds[*at]).collect();
-        let given = self.generator.map_or_else(|| Ok(Vec::new()), |g| (g.rows)(known))?;
+        let generated = self.generator.map_or_else(|| Ok(Vec::new()), |g| (g.rows)(metadata))?;
         let is_unknown = |name: &str| self.columns.iter().all(|column| column.0 != name);
-        if let Some((name, _)) = given.iter().take(1).flatten().find(|cell| is_unknown(cell.0)) {
+        if let Some((name, _)) = generated.iter().take(1).flatten().find(|cell| is_unknown(cell.0)) {
             let what = format!("table {}", self.name);
             return Err(StorageError::corrupt(what, format!("column {name} does not exist")));
         }
         let defaults: Vec<Cell> = projection.iter().map(default).collect();
-        let fill = |given: SparseRow| {
+        let fill = |cells: SparseRow| {
             let mut row = defaults.clone();
-            for (name, cell) in given {
+            for (name, cell) in cells {
                 if let Some(at) = kinds.iter().position(|(column, _)| *column == name) {
                     row[at] = cell;
                 }
             }
             row
         };
-        let rows = batch(&kinds, &given.into_iter().map(fill).collect::<Vec<_>>())?;
+        let rows = batch(&kinds, &generated.into_iter().map(fill).collect::<Vec<_>>())?;
         // Intervals are generated as text.
         let schema = layout.schema.project(projection)?;
         let mut columns = Vec::new();

@@ -111,9 +111,9 @@ impl Codec {
     pub fn split_scan(&self, node: &Plan, tasks: usize) -> DfResult<Option<Plan>> {
         let Some((config, parquet)) = as_lake_scan(node) else { return Ok(None) };
         let common = self.describe_scan(config, parquet)?;
-        let each = config.file_groups.len();
+        let groups_per_task = config.file_groups.len();
         let mut parts = Vec::new();
-        for groups in split_evenly(&config.file_groups, each * tasks).chunks(each) {
+        for groups in split_evenly(&config.file_groups, groups_per_task * tasks).chunks(groups_per_task) {
             let mut scan = common.clone();
             for group in groups {
                 scan.partitions.push(group.iter().map(File::of).collect::<DfResult<_>>()?);

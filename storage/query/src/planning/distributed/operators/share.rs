@@ -58,17 +58,17 @@ impl ExecutionPlan for ShareExec {
         context: Arc<TaskContext>,
     ) -> DfResult<SendableRecordBatchStream> {
         let task = *DistributedTaskContext::from_ctx(&context);
-        let each = self.partitions;
+        let per_task = self.partitions;
         let keys = self.keys.clone();
-        let total = (each * task.task_count) as u64;
+        let total = (per_task * task.task_count) as u64;
         let rows = self.input.execute(partition, context)?.map(move |batch| -> DfResult<_> {
             let batch = batch?;
             let mut hashes = vec![0; batch.num_rows()];
             let keys = evaluate_expressions_to_arrays(&keys, &batch)?;
             create_hashes(&keys, REPARTITION_RANDOM_STATE.random_state(), &mut hashes)?;
-            let is_own = |hash: &u64| (hash % total) as usize / each == task.task_index;
-            let own: Vec<bool> = hashes.iter().map(is_own).collect();
-            Ok(filter_record_batch(&batch, &BooleanArray::from(own))?)
+            let is_own = |hash: &u64| (hash % total) as usize / per_task == task.task_index;
+            let selection: Vec<bool> = hashes.iter().map(is_own).collect();
+            Ok(filter_record_batch(&batch, &BooleanArray::from(selection))?)
         });
         Ok(Box::pin(RecordBatchStreamAdapter::new(self.schema(), rows)))
     }

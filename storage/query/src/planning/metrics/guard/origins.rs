@@ -53,14 +53,14 @@ pub(super) struct Inputs {
 
 impl Inputs {
     pub(super) fn get(&self, column: &Column) -> Option<&Traced> {
-        let by_name = |(own, _): &&(Column, Traced)| {
-            own.name == column.name
+        let by_name = |(traced_column, _): &&(Column, Traced)| {
+            traced_column.name == column.name
                 && column
                     .relation
                     .as_ref()
-                    .is_none_or(|r| own.relation.as_ref().is_some_and(|o| o.resolved_eq(r)))
+                    .is_none_or(|r| traced_column.relation.as_ref().is_some_and(|o| o.resolved_eq(r)))
         };
-        let exact = self.columns.iter().find(|(own, _)| own == column);
+        let exact = self.columns.iter().find(|(traced_column, _)| traced_column == column);
         exact.or_else(|| self.columns.iter().find(by_name)).map(|(_, traced)| traced)
     }
 
@@ -94,7 +94,7 @@ impl Inputs {
 
     /// Returns the computed metrics whose values an expression passes on, with all their keys.
     pub(super) fn computed(&self, expr: &Expr) -> Option<Computed> {
-        let mut found = Vec::new();
+        let mut arguments = Vec::new();
         match expr {
             Expr::Column(column) => {
                 let Origin::Computed(computed) = &self.get(column)?.origin else { return None };
@@ -104,26 +104,26 @@ impl Inputs {
             Expr::AggregateFunction(call) if call.func.name() == "count" => {}
             Expr::WindowFunction(call) if call.fun.name() == "count" => {}
             Expr::WindowFunction(call) => {
-                found.extend(call.params.args.iter().filter_map(|e| self.computed(e)))
+                arguments.extend(call.params.args.iter().filter_map(|e| self.computed(e)))
             }
             Expr::AggregateFunction(call) => {
-                found.extend(call.params.args.iter().filter_map(|e| self.computed(e)))
+                arguments.extend(call.params.args.iter().filter_map(|e| self.computed(e)))
             }
             Expr::Case(case) => {
                 let results =
                     case.when_then_expr.iter().map(|(_, then)| then).chain(&case.else_expr);
-                found.extend(results.filter_map(|e| self.computed(e)));
+                arguments.extend(results.filter_map(|e| self.computed(e)));
             }
             _ => {
                 let _ = expr.apply_children(|child| {
-                    found.extend(self.computed(child));
+                    arguments.extend(self.computed(child));
                     Ok(TreeNodeRecursion::Continue)
                 });
             }
         }
-        let merged = found.into_iter().reduce(|mut all, one| {
-            all.keys.extend(one.keys);
-            all.adds_up &= one.adds_up;
+        let merged = arguments.into_iter().reduce(|mut all, argument| {
+            all.keys.extend(argument.keys);
+            all.adds_up &= argument.adds_up;
             all
         });
         merged.filter(|_| !matches!(expr.get_type(&self.schema), Ok(DataType::Boolean)))

@@ -58,8 +58,8 @@ pub(super) fn belongs(timing: usize) -> Expr {
 }
 
 fn restrict(mut call: AggregateFunction, condition: Expr) -> AggregateFunction {
-    let own = call.params.filter.take().map(|own| *own);
-    call.params.filter = conjunction(own.into_iter().chain([condition])).map(Box::new);
+    let filter = call.params.filter.take().map(|boxed| *boxed);
+    call.params.filter = conjunction(filter.into_iter().chain([condition])).map(Box::new);
     call
 }
 
@@ -240,14 +240,14 @@ impl Timeline<'_> {
         };
         // The steps come from all rows, so that they are the same for every group and filter.
         let step = selection.column(STEP);
-        let (known, _) = aggregate(self.rows.plan.clone(), vec![step.clone()], Vec::new())?;
-        let (known, mut list) =
-            aggregate(known, Vec::new(), vec![function(self.planner, "array_agg", step)?])?;
-        let (known, newest) = self.with_newest(known, steps.today)?;
+        let (distinct_steps, _) = aggregate(self.rows.plan.clone(), vec![step.clone()], Vec::new())?;
+        let (step_list, mut list) =
+            aggregate(distinct_steps, Vec::new(), vec![function(self.planner, "array_agg", step)?])?;
+        let (step_list, newest) = self.with_newest(step_list, steps.today)?;
         list.extend(newest.clone());
         let mut columns = vec![ScalarUDF::from(steps.clone()).call(list).alias(GENERATED)];
         columns.extend(newest.map(|newest| newest.alias(NEWEST)));
-        let generated = project(known, columns)?;
+        let generated = project(step_list, columns)?;
         let generated =
             LogicalPlanBuilder::from(generated).unnest_column(Column::from_name(GENERATED))?;
 

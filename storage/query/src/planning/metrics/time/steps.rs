@@ -113,16 +113,16 @@ impl Steps {
         Ok(before(range.start, span)?..end)
     }
 
-    /// Returns the steps among `known` that a timing reads for a period.
-    fn sources(&self, timing: Timing, period: &[Range<i32>], known: &[i32]) -> DfResult<Vec<i32>> {
+    /// Returns those of `existing_steps` that a timing reads for a period.
+    fn sources(&self, timing: Timing, period: &[Range<i32>], existing_steps: &[i32]) -> DfResult<Vec<i32>> {
         let within = |range: &Range<i32>| {
-            let position = |day: i32| known.partition_point(|step| *step < day);
+            let position = |day: i32| existing_steps.partition_point(|step| *step < day);
             position(range.start)..position(range.end)
         };
         let shifted =
             period.iter().map(|r| timing.ago.map_or(Ok(r.clone()), |span| self.shift(r, span)));
         let period = shifted.collect::<DfResult<Vec<_>>>()?;
-        let (Some(end), Some(&first), Some(&last)) = (period.last(), known.first(), known.last())
+        let (Some(end), Some(&first), Some(&last)) = (period.last(), existing_steps.first(), existing_steps.last())
         else {
             return Ok(Vec::new());
         };
@@ -134,9 +134,9 @@ impl Steps {
                 }
                 Window::All => i32::MIN,
             };
-            return Ok(within(&(start..end.end)).map(|at| known[at]).collect());
+            return Ok(within(&(start..end.end)).map(|at| existing_steps[at]).collect());
         }
-        let mut steps = period.iter().flat_map(within).map(|at| known[at]);
+        let mut steps = period.iter().flat_map(within).map(|at| existing_steps[at]);
         let mut covered = period.iter().filter(|range| range.start <= last && range.end > first);
         let step = match (timing.at, self.is_regular) {
             (None, _) => return Ok(steps.collect()),
@@ -165,10 +165,10 @@ impl ScalarUDFImpl for Steps {
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
         let arguments = args.args.iter().map(|value| value.to_array(args.number_rows));
         let arguments = arguments.collect::<DfResult<Vec<ArrayRef>>>()?;
-        let Some(known) = arguments.first() else { return internal_err!("expected an argument") };
+        let Some(step_lists) = arguments.first() else { return internal_err!("expected an argument") };
         let end = self.end_of_peers(&arguments)?;
         let mut lists = Vec::new();
-        for list in as_list_array(known)?.iter() {
+        for list in as_list_array(step_lists)?.iter() {
             let steps = match list {
                 Some(list) => {
                     self.generate(as_date32_array(&list)?.iter().flatten().collect(), end)?
@@ -211,7 +211,7 @@ impl PartitionEvaluator for Steps {
             as_date32_array(steps)?.iter().map(|s| s.unwrap_or(NO_STEP)).collect();
         let mut all = steps.clone();
         all.sort_unstable();
-        let known: Vec<i32> = all.windows(2).filter(|w| w[0] == w[1]).map(|w| w[0]).collect();
+        let existing_steps: Vec<i32> = all.windows(2).filter(|w| w[0] == w[1]).map(|w| w[0]).collect();
         let horizon = all.last().map_or(NO_STEP, |last| last.saturating_sub(YEAR));
 
         let fields = values[1..].iter().map(|key| SortField::new(key.data_type().clone()));
@@ -223,7 +223,7 @@ impl PartitionEvaluator for Steps {
         // Without an upper bound, time ends with the period of the newest row. If that precedes
         // all chosen steps, time ends today, because windows and offsets still read earlier rows.
         let first = rows.iter().map(|at| steps[*at]).filter(|step| *step != NO_STEP).min();
-        let newest = known.last().copied().max(self.end_of_peers(values)?);
+        let newest = existing_steps.last().copied().max(self.end_of_peers(values)?);
         let end = newest.filter(|_| is_unbounded).map(|newest| match first {
             Some(first) if first > newest => first.max(self.today),
             _ if self.until_today => newest.max(self.today),
@@ -262,7 +262,7 @@ impl PartitionEvaluator for Steps {
                     let is_current = self.until_today && timing.at == Some(At::Last)
                         || timing.window.is_some_and(|window| window != Window::All);
                     let ranges = if is_current { &to_today } else { &ranges };
-                    for step in self.sources(*timing, ranges, &known)?.into_iter().chain(undated) {
+                    for step in self.sources(*timing, ranges, &existing_steps)?.into_iter().chain(undated) {
                         *sources.entry(step).or_default() |= 1 << bit;
                     }
                 }

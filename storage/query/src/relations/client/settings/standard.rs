@@ -82,8 +82,8 @@ impl Standard {
                     value.split_at(value.trim_end_matches(char::is_alphabetic).len());
                 let mut amount: f64 = amount.trim().parse().ok()?;
                 if !unit.is_empty() {
-                    let (units, own) = self.units()?;
-                    amount *= units.iter().find(|u| u.0 == unit)?.1 / own;
+                    let (units, base_unit) = self.units()?;
+                    amount *= units.iter().find(|u| u.0 == unit)?.1 / base_unit;
                 }
                 let amount = if kind == "integer" { amount.round() } else { amount };
                 let range = self.min.parse::<f64>().ok()?..=self.max.parse::<f64>().ok()?;
@@ -94,8 +94,8 @@ impl Standard {
 
     /// Returns a positive amount in the largest unit that divides it.
     pub(super) fn with_unit(&self, value: &str) -> Option<String> {
-        let (units, own) = self.units()?;
-        let amount = value.parse::<f64>().ok().filter(|amount| *amount > 0.0)? * own;
+        let (units, base_unit) = self.units()?;
+        let amount = value.parse::<f64>().ok().filter(|amount| *amount > 0.0)? * base_unit;
         let (unit, size) = units.iter().find(|(_, size)| amount % size == 0.0)?;
         Some(format!("{}{unit}", amount / size))
     }

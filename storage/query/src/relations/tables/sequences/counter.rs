@@ -116,7 +116,7 @@ impl Counter {
 fn unused(scope: &Scope) -> Result<Vec<String>, Error> {
     let deleted = || {
         let all = scope.catalog.view().scan::<DeletedTables>(&scope.tenant)?.into_iter();
-        Ok::<Vec<_>, Error>(all.filter_map(|(_, own)| Some(own.sql?.definition)).collect())
+        Ok::<Vec<_>, Error>(all.filter_map(|(_, table)| Some(table.sql?.definition)).collect())
     };
     // A counter is created after its definition, so it must be read first.
     let counters = scope.catalog.view().scan::<SequenceCounters>(&scope.tenant)?;
@@ -125,7 +125,7 @@ fn unused(scope: &Scope) -> Result<Vec<String>, Error> {
     let latest = scope.resources.scope(scope.tenant, SessionRequest::default())?.saved_views()?;
     kept.extend(deleted()?);
     let used: BTreeSet<String> =
-        latest.sequences().into_iter().map(|own| own.sequence.counter.id).collect();
+        latest.sequences().into_iter().map(|placed| placed.sequence.counter.id).collect();
     let mut all: Vec<String> = counters.into_iter().map(|((_, id), _)| id).collect();
     all.retain(|id| !used.contains(id));
     // The `serial` columns that await their migration do not store the IDs of their counters.

@@ -199,23 +199,23 @@ impl Views {
 
     pub(crate) fn sequences_where(&self, matches: impl Fn(&Sequence) -> bool) -> Vec<Placed> {
         let free = self.project.iter().flat_map(|project| project.sequences.values());
-        let mut all: Vec<_> = free.filter(|own| matches(&own.sequence)).cloned().collect();
+        let mut all: Vec<_> = free.filter(|placed| matches(&placed.sequence)).cloned().collect();
         for (key, table) in self.tables() {
-            all.extend(table.definition.owned.iter().filter(|own| matches(own)).map(|own| {
+            all.extend(table.definition.owned.iter().filter(|sequence| matches(sequence)).map(|sequence| {
                 let schema = table.address(key).0.to_owned();
-                Placed { schema, table: Some(key.clone()), sequence: own.clone() }
+                Placed { schema, table: Some(key.clone()), sequence: sequence.clone() }
             }));
         }
         all
     }
 
     pub(crate) fn sequence_with_id(&self, id: &str) -> Option<Placed> {
-        self.sequences_where(|own| own.id == id).pop()
+        self.sequences_where(|sequence| sequence.id == id).pop()
     }
 
     pub(crate) fn sequence_at(&self, schema: &str, name: &str) -> Option<Placed> {
-        let named = self.sequences_where(|own| own.name == name);
-        named.into_iter().find(|own| same_schema(&own.schema, schema))
+        let named = self.sequences_where(|sequence| sequence.name == name);
+        named.into_iter().find(|placed| same_schema(&placed.schema, schema))
     }
 
     /// Finds a sequence as a session's statement names it.
@@ -225,8 +225,8 @@ impl Views {
         schema: Option<&str>,
         name: &str,
     ) -> Option<Placed> {
-        let named = self.sequences_where(|own| own.name == name);
-        let within = |schema| named.iter().find(|own| same_schema(&own.schema, schema)).cloned();
+        let named = self.sequences_where(|sequence| sequence.name == name);
+        let within = |schema| named.iter().find(|placed| same_schema(&placed.schema, schema)).cloned();
         let path = scope.session_settings.sequences.search_path.iter();
         let listed = path.flat_map(|path| path.split(", "));
         match schema {
@@ -246,9 +246,9 @@ impl Views {
         let table = self.table(key).filter(|table| table.identity(column).is_none())?;
         let stored = table.definition.defaults.get(column)?.clone();
         let mut shown = stored.clone();
-        for own in ids_in(&stored).filter_map(|id| self.sequence_with_id(id)) {
-            let regclass = format!("{}::regclass", quote::literal(&name(&own)));
-            shown = shown.replace(&quote::literal(&own.sequence.id), &regclass);
+        for placed in ids_in(&stored).filter_map(|id| self.sequence_with_id(id)) {
+            let regclass = format!("{}::regclass", quote::literal(&name(&placed)));
+            shown = shown.replace(&quote::literal(&placed.sequence.id), &regclass);
         }
         Some(shown)
     }

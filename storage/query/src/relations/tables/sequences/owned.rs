@@ -10,10 +10,10 @@ use crate::relations::views::invalid;
 impl TableDefinition {
     /// Moves a column's sequences to its new name, or drops them with it.
     pub(crate) fn move_sequences(&mut self, old: &str, new: Option<&String>) {
-        for own in self.owned.iter_mut().filter(|own| own.column.as_deref() == Some(old)) {
-            own.column = new.cloned();
+        for sequence in self.owned.iter_mut().filter(|sequence| sequence.column.as_deref() == Some(old)) {
+            sequence.column = new.cloned();
         }
-        self.owned.retain(|own| own.column.is_some());
+        self.owned.retain(|sequence| sequence.column.is_some());
     }
 
     /// Prepares the replacement of a column's default.
@@ -27,14 +27,14 @@ impl TableDefinition {
 
     /// Restarts the sequences that the table owns. A rollback undoes that.
     pub(crate) fn restart_sequences(&mut self) {
-        for own in &mut self.owned {
-            own.counter = Counter::uncommitted(own.start);
+        for sequence in &mut self.owned {
+            sequence.counter = Counter::uncommitted(sequence.start);
         }
     }
 
     /// Returns the sequence of an identity column.
     pub(crate) fn identity_of(&self, column: &str) -> Option<&Sequence> {
         let mut all = self.owned.iter();
-        all.find(|own| own.identity.is_some() && own.column.as_deref() == Some(column))
+        all.find(|sequence| sequence.identity.is_some() && sequence.column.as_deref() == Some(column))
     }
 }

@@ -65,7 +65,7 @@ impl SequenceValues {
 
     /// Returns the result of `currval`.
     pub(crate) fn current(&self, id: &str) -> Option<i64> {
-        self.0.lock().all.iter().find(|own| own.sequence.id == id).map(|own| own.current)
+        self.0.lock().all.iter().find(|entry| entry.sequence.id == id).map(|entry| entry.current)
     }
 
     /// Returns the ID of the sequence that `lastval` reads.
@@ -76,15 +76,15 @@ impl SequenceValues {
     /// Removes and returns the reserved values, unless the sequence has been altered since.
     fn take_reserved(&self, sequence: &Sequence) -> Option<SequenceRange> {
         let mut remembered = self.0.lock();
-        let own = remembered.all.iter_mut().find(|own| own.sequence.id == sequence.id)?;
-        let count = std::mem::take(&mut own.reserved);
-        let before = SequencePosition { value: own.current, is_called: true };
-        (own.sequence == *sequence).then_some(SequenceRange { before, count })
+        let entry = remembered.all.iter_mut().find(|entry| entry.sequence.id == sequence.id)?;
+        let count = std::mem::take(&mut entry.reserved);
+        let before = SequencePosition { value: entry.current, is_called: true };
+        (entry.sequence == *sequence).then_some(SequenceRange { before, count })
     }
 
     fn remember(&self, sequence: &Sequence, current: i64, reserved: u64) {
         let all = &mut self.0.lock().all;
-        all.retain(|own| own.sequence.id != sequence.id);
+        all.retain(|entry| entry.sequence.id != sequence.id);
         all.push_back(Taken { sequence: sequence.clone(), current, reserved });
         if all.len() > MAX_REMEMBERED {
             all.pop_front();

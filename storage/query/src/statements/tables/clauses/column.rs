@@ -36,7 +36,7 @@ pub(super) fn element(s: &mut Syntax<'_, '_>, all: &mut Columns) -> Result<(), E
         }
         column = Some(typed(s, name, &mut all.constraints)?);
     }
-    let own = Vec::from_iter(column.as_ref().map(|column| quote::identifier(&column.name)));
+    let column_names = Vec::from_iter(column.as_ref().map(|column| quote::identifier(&column.name)));
     while matches!(s.peek(0), Token::Word(_)) {
         let name = s.words("constraint").then(|| s.identifier()).transpose()?;
         if let Some(column) = &mut column
@@ -44,7 +44,7 @@ pub(super) fn element(s: &mut Syntax<'_, '_>, all: &mut Columns) -> Result<(), E
         {
             continue;
         }
-        let new = constraint::parse(s, name, &own)?;
+        let new = constraint::parse(s, name, &column_names)?;
         if matches!(new.rule, Rule::Primary) {
             let quoted = |sql: &String| column_named(sql).map(|name| quote::identifier(&name));
             let parts = new.columns.iter().map(|sql| quoted(sql).unwrap_or_else(|| sql.clone()));
@@ -119,7 +119,7 @@ fn default(s: &mut Syntax<'_, '_>) -> Result<Option<String>, Error> {
         return Err(s.expected("an expression"));
     };
     let uncast = if let Expr::Cast { expr, .. } = &value { expr.as_ref() } else { &value };
-    let is_null = matches!(uncast, Expr::Value(own) if own.value == Value::Null);
+    let is_null = matches!(uncast, Expr::Value(literal) if literal.value == Value::Null);
     Ok((!is_null).then(|| s.since(start + 1).to_owned()))
 }
 

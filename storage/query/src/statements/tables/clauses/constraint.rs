@@ -14,23 +14,23 @@ use crate::statements::tables::definition::{NewConstraint, Rule};
 pub(super) const FIRST_WORDS: [&str; 5] =
     ["constraint", "primary key", "unique", "check", "foreign key"];
 
-/// Parses a constraint, which applies to the column `own` unless it lists others.
+/// Parses a constraint, which applies to `default_columns` unless it lists others.
 pub(super) fn parse(
     s: &mut Syntax<'_, '_>,
     name: Option<String>,
-    own: &[String],
+    default_columns: &[String],
 ) -> Result<NewConstraint, Error> {
     let mut options = ConstraintOptions::default();
-    let mut columns = own.to_vec();
+    let mut columns = default_columns.to_vec();
     let is_primary = s.follows("primary key");
     let is_unique = s.follows("unique");
     if s.any(&["primary key", "unique", "foreign key"]) {
         nulls(s)?;
-        if s.follows("using index") && own.is_empty() {
+        if s.follows("using index") && default_columns.is_empty() {
             return Err(unsupported("USING INDEX"));
         } else if *s.peek(0) == Token::LParen {
             columns = s.enclosed_list(key_part)?;
-        } else if own.is_empty() {
+        } else if default_columns.is_empty() {
             return Err(s.expected("("));
         }
     }
@@ -97,8 +97,8 @@ fn actions(s: &mut Syntax<'_, '_>) -> Result<ConstraintOptions, Error> {
 }
 
 fn action(s: &mut Syntax<'_, '_>) -> Result<ReferentialAction, Error> {
-    let found = ReferentialAction::ALL.into_iter().find(|own| s.words(own.keywords()));
-    match (found, s.peek(0)) {
+    let parsed = ReferentialAction::ALL.into_iter().find(|action| s.words(action.keywords()));
+    match (parsed, s.peek(0)) {
         (None, _) => Err(s.expected("NO ACTION, RESTRICT, CASCADE, SET NULL or SET DEFAULT")),
         (_, Token::LParen) => Err(unsupported("a list of columns in a referential action")),
         (Some(action), _) => Ok(action),

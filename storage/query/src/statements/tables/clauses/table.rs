@@ -76,8 +76,8 @@ fn like(s: &mut Syntax<'_, '_>, position: usize) -> Result<Like, Error> {
         let named: Vec<_> = match s.words("all") {
             true => LIKE_OPTIONS.iter().filter_map(|(_, option)| *option).collect(),
             false => {
-                let found = LIKE_OPTIONS.iter().find(|(word, _)| s.words(word));
-                Vec::from_iter(found.ok_or_else(|| s.expected("an option of LIKE"))?.1)
+                let option = LIKE_OPTIONS.iter().find(|(word, _)| s.words(word));
+                Vec::from_iter(option.ok_or_else(|| s.expected("an option of LIKE"))?.1)
             }
         };
         included.retain(|option| !named.contains(option));
@@ -87,7 +87,7 @@ fn like(s: &mut Syntax<'_, '_>, position: usize) -> Result<Like, Error> {
 
 /// Parses the clauses after the columns. Those that concern PostgreSQL's storage have no effect.
 fn options(s: &mut Syntax<'_, '_>, table: &mut CreateTable) -> Result<(), Error> {
-    if let Some(clause) = ["INHERITS", "PARTITION", "OF"].into_iter().find(|own| s.follows(own)) {
+    if let Some(clause) = ["INHERITS", "PARTITION", "OF"].into_iter().find(|keyword| s.follows(keyword)) {
         return Err(unsupported(clause));
     }
     s.words("using heap");

@@ -118,8 +118,8 @@ fn type_of(table: &SavedTable, column: &str) -> Option<String> {
         return Some(cast.replace("decimal", "numeric").replace(", ", ",").replace(" (", "("));
     }
     // Without a length, `character` would mean `char(1)`.
-    let known = pg_type_named(&cast).filter(|_| !cast.starts_with("bpchar"));
-    Some(known.map_or(cast, pg_type_name))
+    let pg_type = pg_type_named(&cast).filter(|_| !cast.starts_with("bpchar"));
+    Some(pg_type.map_or(cast, pg_type_name))
 }
 
 fn with_options(mut sql: String, options: ConstraintOptions) -> String {

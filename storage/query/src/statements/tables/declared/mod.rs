@@ -120,7 +120,7 @@ impl Runner<'_> {
     }
 
     async fn create_schema(&self, draft: &mut Draft, schema: &str) -> Result<(), Error> {
-        if schema == "gold" || self.committed.schemas().any(|known| known == schema) {
+        if schema == "gold" || self.committed.schemas().any(|existing| existing == schema) {
             return Ok(());
         }
         self.run(draft, &format!("CREATE SCHEMA IF NOT EXISTS {}", quote::identifier(schema))).await

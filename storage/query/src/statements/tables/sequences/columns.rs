@@ -51,7 +51,7 @@ fn attach(view: &mut SavedTable, column: &str, mut sequence: Sequence) {
 impl Execution<'_> {
     fn is_free_for(&self, view: &SavedTable, name: &str) -> Result<bool, Error> {
         let mut owned = view.definition.owned.iter();
-        Ok(owned.all(|own| own.name != name) && !self.is_taken(view.address("").0, name)?)
+        Ok(owned.all(|sequence| sequence.name != name) && !self.is_taken(view.address("").0, name)?)
     }
 
     fn name_for(&self, view: &SavedTable, column: &str) -> Result<String, Error> {
@@ -111,7 +111,7 @@ impl Execution<'_> {
             };
             if let Value::SingleQuotedString(name) = &mut literal.value {
                 match find_sequence(scope, &self.views, name) {
-                    Ok(found) => *name = found.sequence.id,
+                    Ok(placed) => *name = placed.sequence.id,
                     Err(e) => return ControlFlow::Break(e),
                 }
                 let name = call.name.0.last().and_then(|part| part.as_ident()).map(normalized);
@@ -139,14 +139,14 @@ impl Execution<'_> {
         view: &mut SavedTable,
         with_identity: bool,
     ) -> Result<(), Error> {
-        for own in &source.definition.owned {
-            let (Some(column), Some(_)) = (&own.column, own.identity) else { continue };
+        for source_sequence in &source.definition.owned {
+            let (Some(column), Some(_)) = (&source_sequence.column, source_sequence.identity) else { continue };
             view.definition.defaults.remove(column);
             if with_identity {
                 let Sequence { id, name, .. } =
-                    Sequence::new(self.name_for(view, column)?, own.kind);
-                let counter = Counter::uncommitted(own.start);
-                attach(view, column, Sequence { id, name, counter, ..own.clone() });
+                    Sequence::new(self.name_for(view, column)?, source_sequence.kind);
+                let counter = Counter::uncommitted(source_sequence.start);
+                attach(view, column, Sequence { id, name, counter, ..source_sequence.clone() });
             }
         }
         Ok(())
@@ -163,8 +163,8 @@ impl Execution<'_> {
         let is_required =
             view.constraints().contains(&Constraint::not_null(&quote::identifier(column)));
         let table = &mut view.definition;
-        let id = table.identity_of(column).map(|own| own.id.clone());
-        let at = table.owned.iter().position(|own| Some(&own.id) == id.as_ref());
+        let id = table.identity_of(column).map(|sequence| sequence.id.clone());
+        let at = table.owned.iter().position(|sequence| Some(&sequence.id) == id.as_ref());
         match (change, at) {
             (IdentityChange::Add(generation), _) => {
                 if table.defaults.contains_key(column) {

@@ -46,31 +46,31 @@ impl SequenceEdits {
     pub fn apply(&self, project: &mut Project) -> Result<(), Error> {
         for (id, Edit { before, after }) in &self.0 {
             if project.sequences.remove(id) != *before {
-                let own = before.iter().chain(after).next();
-                return Err(conflict(own.map_or(id, |own| &own.sequence.name)));
+                let placed = before.iter().chain(after).next();
+                return Err(conflict(placed.map_or(id, |placed| &placed.sequence.name)));
             }
         }
-        for own in self.0.values().filter_map(|edit| edit.after.as_ref()) {
+        for placed in self.0.values().filter_map(|edit| edit.after.as_ref()) {
             let is_taken = project.sequences.values().any(|other| {
-                other.sequence.name == own.sequence.name && same_schema(&other.schema, &own.schema)
+                other.sequence.name == placed.sequence.name && same_schema(&other.schema, &placed.schema)
             });
             if is_taken {
-                return Err(conflict(&own.sequence.name));
+                return Err(conflict(&placed.sequence.name));
             }
-            project.sequences.insert(own.sequence.id.clone(), own.clone());
+            project.sequences.insert(placed.sequence.id.clone(), placed.clone());
         }
         Ok(())
     }
 
     /// Returns the schemas that have such sequences, and so must stay.
     pub fn schemas(project: &Project) -> BTreeSet<String> {
-        let all = project.sequences.values().map(|own| own.schema.clone());
+        let all = project.sequences.values().map(|placed| placed.schema.clone());
         all.filter(|schema| !same_schema(schema, "gold")).collect()
     }
 
     /// Returns the names of the changed sequences, for the audit log.
     pub fn names(&self) -> BTreeSet<String> {
         let all = self.0.values().filter_map(|edit| edit.after.as_ref().or(edit.before.as_ref()));
-        all.map(|own| format!("{}.{}", own.schema, own.sequence.name)).collect()
+        all.map(|placed| format!("{}.{}", placed.schema, placed.sequence.name)).collect()
     }
 }

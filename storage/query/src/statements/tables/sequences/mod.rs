@@ -25,9 +25,9 @@ pub(super) async fn take(
 ) -> Result<Int64Array, Error> {
     let id = table.generator(column).unwrap_or(column);
     // The scope lacks a sequence that the statement has just added to the table.
-    let owned = table.definition.owned.iter().find(|own| own.id == id);
+    let owned = table.definition.owned.iter().find(|sequence| sequence.id == id);
     let sequence = match owned {
-        Some(own) => own.clone(),
+        Some(sequence) => sequence.clone(),
         None => find_sequence(scope, &*scope.saved_views()?, id)?.sequence,
     };
     Ok(sequence.take(scope, count).await?.into())

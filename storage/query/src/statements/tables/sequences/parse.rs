@@ -133,7 +133,7 @@ fn option(s: &mut Syntax<'_, '_>) -> Result<Option<SequenceOption>, Error> {
 }
 
 fn add(all: &mut Vec<SequenceOption>, new: SequenceOption) -> Result<(), Error> {
-    if all.iter().any(|own| discriminant(own) == discriminant(&new)) {
+    if all.iter().any(|option| discriminant(option) == discriminant(&new)) {
         let message = "an option of the sequence is specified more than once";
         return Err(invalid(message).because(reasons::SYNTAX, &[]));
     }

@@ -39,19 +39,19 @@ impl Execution<'_> {
         name: &ViewName,
         actions: &[Alteration],
     ) -> Result<bool, Error> {
-        let Some(own) = self.find_sequence(name)? else { return Ok(false) };
-        if self.is_relation(&own.schema, &own.sequence.name)? {
+        let Some(placed) = self.find_sequence(name)? else { return Ok(false) };
+        if self.is_relation(&placed.schema, &placed.sequence.name)? {
             return Ok(false);
         }
         match actions {
             [Alteration::Owner(owner)] => self.find_owner(owner).map(drop)?,
             [Alteration::Rename(new)] => {
-                self.alter_sequence(own, &SequenceChange::Rename(new.clone()))?
+                self.alter_sequence(placed, &SequenceChange::Rename(new.clone()))?
             }
             [Alteration::Schema(new)] => {
-                self.alter_sequence(own, &SequenceChange::Schema(new.clone()))?
+                self.alter_sequence(placed, &SequenceChange::Schema(new.clone()))?
             }
-            _ => return Err(invalid(format!("{} is a sequence, not a table", own.sequence.name))),
+            _ => return Err(invalid(format!("{} is a sequence, not a table", placed.sequence.name))),
         }
         Ok(true)
     }
@@ -79,13 +79,13 @@ impl Execution<'_> {
                 }
                 let mut sequence = Sequence::new(name.to_owned(), IntegerType::Big);
                 options::create(&self.reader.scope, &mut sequence, options)?;
-                let mut own = Placed { schema, table: None, sequence };
-                self.set_owner(&mut own, options)?;
-                self.put_sequence(own);
+                let mut placed = Placed { schema, table: None, sequence };
+                self.set_owner(&mut placed, options)?;
+                self.put_sequence(placed);
             }
             SequenceStatement::Alter { name, if_exists, change } => {
                 match self.find_sequence(name)? {
-                    Some(own) => self.alter_sequence(own, change)?,
+                    Some(placed) => self.alter_sequence(placed, change)?,
                     None if *if_exists => {}
                     None => return Err(no_sequence(&name.0.join("."))),
                 }
@@ -93,11 +93,11 @@ impl Execution<'_> {
             SequenceStatement::Drop { names, if_exists, .. } => {
                 for name in names {
                     match self.find_sequence(name)? {
-                        Some(own) if own.sequence.identity.is_some() => {
-                            let owner = of_identity(&own.sequence);
+                        Some(placed) if placed.sequence.identity.is_some() => {
+                            let owner = of_identity(&placed.sequence);
                             return Err(in_use(format!("{owner}; use DROP IDENTITY")));
                         }
-                        Some(own) => self.remove_sequence(&own),
+                        Some(placed) => self.remove_sequence(&placed),
                         None if *if_exists => {}
                         None => return Err(no_sequence(&name.0.join("."))),
                     }
@@ -144,31 +144,31 @@ impl Execution<'_> {
     }
 
     /// Applies `OWNED BY`.
-    fn set_owner(&self, own: &mut Placed, all: &[SequenceOption]) -> Result<(), Error> {
+    fn set_owner(&self, placed: &mut Placed, all: &[SequenceOption]) -> Result<(), Error> {
         for option in all {
             match option {
                 SequenceOption::Name(_) => {
                     let message = "SEQUENCE NAME is an option of identity columns";
                     return Err(invalid(message).because(reasons::SYNTAX, &[]));
                 }
-                SequenceOption::OwnedBy(_) if own.sequence.identity.is_some() => {
-                    let owner = of_identity(&own.sequence);
+                SequenceOption::OwnedBy(_) if placed.sequence.identity.is_some() => {
+                    let owner = of_identity(&placed.sequence);
                     return Err(invalid(format!("{owner}; another owner is not supported")));
                 }
                 SequenceOption::OwnedBy(None) => {
-                    own.schema = self.sequence_schema(&own.schema)?;
-                    own.table = None;
-                    own.sequence.column = None;
+                    placed.schema = self.sequence_schema(&placed.schema)?;
+                    placed.table = None;
+                    placed.sequence.column = None;
                 }
                 SequenceOption::OwnedBy(Some((table, column))) => {
                     let (key, view) = self.table(table)?;
                     view.position(column).ok_or_else(|| no_column(&key, column))?;
-                    if !same_schema(view.address(&key).0, &own.schema) {
+                    if !same_schema(view.address(&key).0, &placed.schema) {
                         let message = "a sequence must be in the schema of the table that owns it";
                         return Err(Error::new(ErrorCode::Unmet, message));
                     }
-                    own.table = Some(key);
-                    own.sequence.column = Some(column.clone());
+                    placed.table = Some(key);
+                    placed.sequence.column = Some(column.clone());
                 }
                 _ => {}
             }
@@ -176,20 +176,20 @@ impl Execution<'_> {
         Ok(())
     }
 
-    fn owned_by(&mut self, own: &Placed) -> Option<&mut Vec<Sequence>> {
-        Some(&mut self.views.table_mut(own.table.as_ref()?)?.definition.owned)
+    fn owned_by(&mut self, placed: &Placed) -> Option<&mut Vec<Sequence>> {
+        Some(&mut self.views.table_mut(placed.table.as_ref()?)?.definition.owned)
     }
 
-    pub(super) fn put_sequence(&mut self, own: Placed) {
-        if let Some(all) = self.owned_by(&own) {
-            return all.push(own.sequence);
+    pub(super) fn put_sequence(&mut self, placed: Placed) {
+        if let Some(all) = self.owned_by(&placed) {
+            return all.push(placed.sequence);
         }
-        self.views.project.get_or_insert_default().sequences.insert(own.sequence.id.clone(), own);
+        self.views.project.get_or_insert_default().sequences.insert(placed.sequence.id.clone(), placed);
     }
 
-    pub(super) fn remove_sequence(&mut self, own: &Placed) {
-        let id = &own.sequence.id;
-        if let Some(all) = self.owned_by(own) {
+    pub(super) fn remove_sequence(&mut self, placed: &Placed) {
+        let id = &placed.sequence.id;
+        if let Some(all) = self.owned_by(placed) {
             return all.retain(|other| other.id != *id);
         }
         self.views.project.get_or_insert_default().sequences.remove(id);
@@ -202,29 +202,29 @@ impl Execution<'_> {
             return Ok(());
         }
         let schemas: BTreeMap<_, _> =
-            dropped.iter().map(|own| (own.sequence.id.clone(), own.schema.clone())).collect();
-        for own in self.views.sequences() {
+            dropped.iter().map(|placed| (placed.sequence.id.clone(), placed.schema.clone())).collect();
+        for placed in self.views.sequences() {
             // A table takes its sequences to another schema.
-            let name = &own.sequence.name;
-            if schemas.get(&own.sequence.id).is_some_and(|old| !same_schema(old, &own.schema)) {
+            let name = &placed.sequence.name;
+            if schemas.get(&placed.sequence.id).is_some_and(|old| !same_schema(old, &placed.schema)) {
                 let named = self.views.sequences_where(|other| other.name == *name);
-                if named.iter().filter(|other| same_schema(&other.schema, &own.schema)).count() > 1
+                if named.iter().filter(|other| same_schema(&other.schema, &placed.schema)).count() > 1
                 {
                     return Err(exists("relation", name));
                 }
             }
-            if own.table.is_some() {
-                self.follow_column_type(before, own)?;
-            } else if self.draft.schemas.get(&own.schema) == Some(&false) {
+            if placed.table.is_some() {
+                self.follow_column_type(before, placed)?;
+            } else if self.draft.schemas.get(&placed.schema) == Some(&false) {
                 if !cascades {
-                    return Err(in_use(format!("schema {} is not empty; use CASCADE", own.schema)));
+                    return Err(in_use(format!("schema {} is not empty; use CASCADE", placed.schema)));
                 }
-                self.remove_sequence(&own);
+                self.remove_sequence(&placed);
             }
         }
         let kept: BTreeSet<_> =
-            self.views.sequences().into_iter().map(|own| own.sequence.id).collect();
-        dropped.retain(|own| !kept.contains(&own.sequence.id));
+            self.views.sequences().into_iter().map(|placed| placed.sequence.id).collect();
+        dropped.retain(|placed| !kept.contains(&placed.sequence.id));
         for Placed { sequence, .. } in dropped {
             let is_user = |sql: &String| ids_in(sql).any(|id| id == sequence.id);
             for (key, view) in &mut self.views.all {
@@ -248,19 +248,19 @@ impl Execution<'_> {
     }
 
     /// Gives a sequence the new type of its column. That of a `serial` column is only widened.
-    fn follow_column_type(&mut self, before: &Views, mut own: Placed) -> Result<(), Error> {
-        let (Some(key), Some(column)) = (&own.table, &own.sequence.column) else { return Ok(()) };
+    fn follow_column_type(&mut self, before: &Views, mut placed: Placed) -> Result<(), Error> {
+        let (Some(key), Some(column)) = (&placed.table, &placed.sequence.column) else { return Ok(()) };
         let [old, new] = [before, &self.views]
             .map(|views| views.all.get(key).and_then(|view| view.integer_type(column)));
-        let is_identity = own.sequence.identity.is_some();
+        let is_identity = placed.sequence.identity.is_some();
         match new {
             None if is_identity => Err(super::columns::not_an_integer()),
             Some(new) if old.is_some_and(|old| old != new) => {
-                if is_identity || new > own.sequence.kind {
-                    own.sequence.retype(new);
-                    options::validate(&self.reader.scope, &own.sequence)?;
-                    self.remove_sequence(&own);
-                    self.put_sequence(own);
+                if is_identity || new > placed.sequence.kind {
+                    placed.sequence.retype(new);
+                    options::validate(&self.reader.scope, &placed.sequence)?;
+                    self.remove_sequence(&placed);
+                    self.put_sequence(placed);
                 }
                 Ok(())
             }

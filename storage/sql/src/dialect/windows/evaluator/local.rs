@@ -79,7 +79,7 @@ impl Bounds {
         row: usize,
     ) -> DfResult<Range<usize>> {
         let (keys, zone) = match &mut self.keys {
-            Some(known) => &*known,
+            Some(cached) => &*cached,
             empty => &*empty
                 .insert((micros(keys)?, Zone::of(keys.data_type())?.unwrap_or(Zone::Fixed(0)))),
         };

@@ -116,12 +116,12 @@ impl FileScan {
     async fn matching(&self, group: usize, parts: Vec<Part>) -> DfResult<Vec<Part>> {
         let Some((terms, columns)) = &self.filter else { return Ok(parts) };
         let mut batches = self.open(group, columns, &parts)?;
-        let mut found = Vec::new();
+        let mut narrowed = Vec::new();
         for part in parts {
             let rows = batches.read(part.batch).await?;
-            found.extend(part.narrow(terms, &rows)?);
+            narrowed.extend(part.narrow(terms, &rows)?);
         }
-        Ok(found)
+        Ok(narrowed)
     }
 
     async fn read(self: Arc<Self>, group: usize, parts: Vec<Part>) -> DfResult<Rows> {

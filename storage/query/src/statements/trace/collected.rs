@@ -44,7 +44,7 @@ pub struct TracedRows {
 }
 
 #[derive(Default)]
-pub(crate) struct Found {
+pub(crate) struct Collected {
     pub(crate) rows: Vec<Traced>,
     /// Whether some rows were neither followed nor counted.
     pub(super) has_gaps: bool,
@@ -84,7 +84,7 @@ fn size(row: &RecordBatch, amounts: &HashSet<String>) -> f64 {
     total
 }
 
-impl Found {
+impl Collected {
     /// Records the rows that have a source record. System tables name the columns without `_`.
     pub(crate) fn collect(&mut self, through: &[String], table: &str, rows: &RecordBatch) {
         self.scans += 1;
@@ -119,7 +119,7 @@ impl Found {
     /// Puts the largest rows first, because each input of a join or union arrives separately.
     pub(crate) fn rank(&mut self, amounts: &HashSet<String>) {
         // Floats that are not negative have the order of their bits.
-        self.rows.sort_by_cached_key(|found| Reverse(size(&found.row, amounts).to_bits()));
+        self.rows.sort_by_cached_key(|traced| Reverse(size(&traced.row, amounts).to_bits()));
     }
 
     /// Keeps the first `limit` rows and counts the others.
