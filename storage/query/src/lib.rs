@@ -1,6 +1,16 @@
 //! The query engine for Flight SQL and marts. A session reads one tenant's tables at one catalog
 //! version.
 //!
+//! - A **scope** is one tenant at one catalog version, as one user sees it. A **planner** adds the
+//!   DataFusion state with which SQL is planned in a scope.
+//! - A **build** is the catalog's record of the rows that a Gold table has stored for one day.
+//! - A **SQL table** is a table that SQL statements create and change. It is stored in Gold.
+//! - A **saved relation** is a view, a materialized view or a SQL table. Its **key** is its name in
+//!   Gold, which also encodes its schema. The **pack of views** stores a tenant's views.
+//! - A **restricted** user reads only what the access rules grant. A **mask** makes a column read
+//!   as null for such a user.
+//! - The **origins** of a column are the stored columns from which it is computed.
+//!
 //! The modules are layers, each of which imports only those before it: `execution`, `relations`,
 //! `planning`, `statements` and `session`. This file groups the public items by subject.
 

@@ -1,5 +1,8 @@
 //! Faster ways to evaluate common expressions. They are inserted just before a plan runs, so
 //! pruning, estimates and other nodes see only the original expressions.
+//!
+//! A **kernel** is one such implementation. It may decline a batch, which the original expression
+//! then evaluates.
 
 mod blocks;
 mod days;

@@ -1,4 +1,7 @@
 //! Scans of stored tables, with file pruning, deletion vectors and caches.
+//!
+//! The **owner** of cached data is its tenant, together with the tenant's erasure generation when
+//! the data was read. An erasure therefore makes the earlier data obsolete.
 
 pub(crate) mod columns;
 pub(crate) mod deletes;

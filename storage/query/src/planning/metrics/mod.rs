@@ -1,5 +1,7 @@
 //! The schema `metrics` and the aggregate `MEASURE`.
 //!
+//! A **part** is one aggregate over a model's rows. A metric's **formula** combines its parts.
+//!
 //! A query is first planned as if a model were a table and its metrics were columns ([`provider`]).
 //! [`guard`] then rejects any use of a metric that would return a wrong number. Finally, each read
 //! of a model ([`selection`]) is replaced by a plan over the model's tables ([`rows`]) that

@@ -1,5 +1,11 @@
 //! What restricted users can read. An unrestricted scope has no [`Rights`] and skips all of it.
 //!
+//! - A user's **rights** are the tenant's rules, with the user and the groups to which they apply.
+//! - The **address** of a relation is the schema and name under which it is granted.
+//! - A **derivation** lists the tables that a mart or SQL table reads, and the origins of its
+//!   columns.
+//! - A **duty** is an action such as a trace or a closing. It needs its own privilege and `SELECT`.
+//!
 //! [`masks`] decides about stored columns, and [`recorded`] about those of derived tables.
 
 pub(crate) mod derivation;

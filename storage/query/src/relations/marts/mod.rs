@@ -1,5 +1,8 @@
 //! How queries see marts, and how marts see their inputs.
 //!
+//! A mart's **shape** is what planning reveals about it, such as its columns and the tables that it
+//! reads. A **computed** mart is one whose query runs when it is read, in place of stored rows.
+//!
 //! - [`packs`] finds the pack that defines a name, and the tables that `reads:` lends to a pack.
 //! - [`overlay`] describes a scope that replaces tables or fixes `now()`.
 //! - [`inputs`] reports the state of a mart's inputs.

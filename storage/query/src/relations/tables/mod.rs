@@ -1,4 +1,14 @@
 //! SQL tables as data: the rows that a transaction sees, their layout and their origin.
+//!
+//! - A **layout** is the place and the columns of a table's files.
+//! - A **part** is a data file with the positions of its deleted rows.
+//! - A **staged** file has been written but not committed.
+//! - The **base** of a transaction's rows is the committed table whose rows it keeps.
+//! - A row's **address** locates it for one statement: by part and position, or in memory.
+//! - A table's **revision** is a random ID that changes with its rows, so that a concurrent
+//!   replacement conflicts.
+//! - The **host** provides what a write needs from the node, such as the lake and the builds of
+//!   marts.
 
 pub(crate) mod cached;
 pub(crate) mod constraints;

@@ -1,5 +1,10 @@
 //! Views that users save with SQL. They are stored in the tenant's pack `views`. A plain view is
 //! expanded when a query is planned, and a materialized view is a mart of that pack.
+//!
+//! - A **model** is a saved relation that only engineers can change, such as one that dbt creates.
+//!   It is unrelated to a metric model.
+//! - The **project** is the state that write transactions add to the pack, such as the schemas that
+//!   users have created.
 
 mod heading;
 pub(crate) mod names;

@@ -1,5 +1,9 @@
 //! Finds the keys of a query's result that a change affects, and runs the query for them.
 //!
+//! Here, a **key** is a list of expressions over a node's output, or one row of their values. Each
+//! expression is a **part** of the key. A **step** evaluates a key on some rows: those that
+//! changed, or those that a query finds from the results of earlier steps.
+//!
 //! - [`reads`] finds the columns whose changes matter.
 //! - [`affected`] derives the steps from changed rows to keys, and [`search`] runs them.
 //! - [`restrict`] filters the scans by a [`key_set`], with conditions from [`pruning`].

@@ -1,5 +1,9 @@
 //! The statements that write SQL tables, and the transactions in which they and views change.
 //!
+//! A **draft** holds the uncommitted changes of a transaction, and its session's temporary tables.
+//! A **step** is a query that returns rows for a statement to add or delete. `relations::tables`
+//! and `relations::views` define the terms for the rows and definitions.
+//!
 //! Statements change only a [`Draft`]. Each computes its rows once, into memory or uncommitted
 //! files. The commit applies them to the table's current files, and commits everything in one command.
 

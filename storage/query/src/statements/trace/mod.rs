@@ -1,4 +1,7 @@
 //! Traces rows of a result to the Silver rows that produced them, through any marts in between.
+//!
+//! A **step** leads from some output rows of a plan node to the input rows that produced them. The
+//! **amounts** are the columns from which the traced value is computed. They rank the rows.
 
 mod entered;
 pub(crate) mod collected;

@@ -1,6 +1,9 @@
 //! Keeps the columns that scans read repeatedly in decoded form. The cache holds every stored row,
 //! and each scan applies its own deletion vector and filters.
 //!
+//! A **chunk** is the unit of eviction: one column of a row group, the index of one column of a
+//! file, or all rows of a small file of a SQL table.
+//!
 //! A column is admitted by the second scan that reads it from a file. The first scan uses
 //! DataFusion's reader, so that work which reads data once takes no memory.
 

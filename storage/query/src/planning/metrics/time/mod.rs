@@ -1,5 +1,11 @@
 //! Plans the aggregates of metrics with `at`, `window` or `ago`.
 //!
+//! - A **step** is the unit of a model's calendar. If the model declares none, each day that has
+//!   rows is a step.
+//! - A **period** consists of the steps that one group of the query covers.
+//! - A **timing** is a combination of `at`, `window` and `ago`. It selects the steps that a period
+//!   reads, which are the period's **sources**.
+//!
 //! The query's conditions and keys on time are applied to a generated calendar instead of the rows.
 //! That yields a small table with the steps that each period reads, to which the rows are joined.
 

@@ -1,5 +1,7 @@
 //! Sequences. A table's definition holds those that it owns, and the project holds the others. The
 //! catalog has only their counters, which no rollback affects.
+//!
+//! A **placed** sequence is one together with its schema and the table that owns it, if any.
 
 pub(crate) mod counter;
 mod owned;
