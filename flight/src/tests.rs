@@ -46,11 +46,11 @@ struct Users(Vec<SqlUser>);
 
 impl Authenticate for Users {
     fn login(&self, _: &str, user: Option<&str>, token: &str) -> Result<SqlUser, Error> {
-        let found = self.0.iter().find(|s| format!("token-{}", s.slug) == token).cloned();
-        let found = found.filter(|s| {
+        let by_token = self.0.iter().find(|s| format!("token-{}", s.slug) == token).cloned();
+        let by_user = by_token.filter(|s| {
             user.is_none_or(|u| u == s.principal || u == format!("{}/{}", s.slug, s.principal))
         });
-        found.ok_or_else(|| Error::new(ErrorCode::Unauthenticated, "the token is not known"))
+        by_user.ok_or_else(|| Error::new(ErrorCode::Unauthenticated, "the token is not known"))
     }
 }
 

@@ -59,15 +59,15 @@ pub fn local() -> Duration {
 /// Records catalog time, which decreases only when a wrong clock is repaired.
 pub fn observe_catalog(now_us: i64) {
     let new = reading(now_us);
-    let mut known = references();
-    if known.catalog.is_none_or(|old| new.0 < old.0 || extrapolate(old) < new.0) {
-        known.catalog = Some(new);
+    let mut clocks = references();
+    if clocks.catalog.is_none_or(|old| new.0 < old.0 || extrapolate(old) < new.0) {
+        clocks.catalog = Some(new);
     }
 }
 
 /// Returns the time for objects and commands, if the machine's clock is not suitable.
 pub(crate) fn adjusted() -> Option<Duration> {
-    let catalog = Some(references()).and_then(|known| known.catalog.filter(|_| known.rewinds == 0));
+    let catalog = Some(references()).and_then(|clocks| clocks.catalog.filter(|_| clocks.rewinds == 0));
     catalog.map(extrapolate).filter(|time| *time > local() + TOLERATED_SKEW).or_else(substitute)
 }
 

@@ -146,7 +146,7 @@ impl From<object_store::Error> for StorageError {
     fn from(e: object_store::Error) -> Self {
         match e {
             object_store::Error::Generic { store, source } => match source.downcast::<Self>() {
-                Ok(own) => *own,
+                Ok(inner) => *inner,
                 Err(source) => Self::ObjectStore(object_store::Error::Generic { store, source }),
             },
             e => Self::ObjectStore(e),
@@ -158,7 +158,7 @@ impl From<ParquetError> for StorageError {
     fn from(e: ParquetError) -> Self {
         match e {
             ParquetError::External(cause) => match cause.downcast::<Self>() {
-                Ok(own) => *own,
+                Ok(inner) => *inner,
                 Err(cause) => Self::Parquet(ParquetError::External(cause)),
             },
             e => Self::Parquet(e),

@@ -17,15 +17,15 @@ pub fn nearest<'a>(wanted: &str, names: impl Iterator<Item = &'a str>) -> Vec<&'
 }
 
 /// Returns a hint to append to a "not found" message.
-pub fn suggestion(wanted: &str, known: &[impl AsRef<str>]) -> String {
-    let known: Vec<&str> = known.iter().map(AsRef::as_ref).collect();
-    let near = nearest(wanted, known.iter().copied());
+pub fn suggestion(wanted: &str, names: &[impl AsRef<str>]) -> String {
+    let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
+    let near = nearest(wanted, names.iter().copied());
     if !near.is_empty() {
         return format!("; did you mean {}?", near.join(" or "));
     }
-    match known.len() {
+    match names.len() {
         0 => String::new(),
-        1..=8 => format!("; available: {}", known.join(", ")),
+        1..=8 => format!("; available: {}", names.join(", ")),
         n => format!("; none of the {n} available names is similar"),
     }
 }

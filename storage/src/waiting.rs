@@ -127,7 +127,7 @@ pub async fn list_all(store: &Store) -> Result<Vec<WaitingUpload>> {
 pub async fn delete(store: &Store, folder: &str, is_selected: fn(&Part) -> bool) -> Result<()> {
     for _ in 0..DELETE_ROUNDS {
         let mut keys = Vec::new();
-        for (part, _) in list(store, folder).await?.into_iter().flat_map(|own| own.parts) {
+        for (part, _) in list(store, folder).await?.into_iter().flat_map(|upload| upload.parts) {
             keys.extend(is_selected(&part).then(|| part.key(folder)));
         }
         if keys.is_empty() {

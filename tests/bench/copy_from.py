@@ -71,34 +71,34 @@ def main() -> None:
         tempfile.TemporaryDirectory(prefix="bench-copy-") as directory,
         lake.Node(directory, binary=args.binary) as node,
         postgres(fsync="on") as connect,
-        connect() as theirs,
+        connect() as reference,
     ):
         node.token = node.tenant("acme")
 
         def by_copy(kind: str, data: bytes, repeats: int = 1) -> float:
-            with psycopg.connect(**node.postgres(), autocommit=True) as ours:
-                return load(ours, kind, data, repeats)
+            with psycopg.connect(**node.postgres(), autocommit=True) as lakewright:
+                return load(lakewright, kind, data, repeats)
 
         def by_adbc(rows: pa.Table, repeats: int = 1) -> float:
-            with node.connect() as ours:
-                return ingest(ours, rows, repeats)
+            with node.connect() as lakewright:
+                return ingest(lakewright, rows, repeats)
 
         def compare(name: str, write: Callable[[], float], other: list[float]) -> None:
-            own = [write() for _ in range(args.rounds)]
-            check(name, node.sql(SUMMARY), theirs.execute(SUMMARY).fetchall())
-            lines.append([name, spread(own), spread(other)])
-            ratio = statistics.median(own) / statistics.median(other)
+            lakewright_times = [write() for _ in range(args.rounds)]
+            check(name, node.sql(SUMMARY), reference.execute(SUMMARY).fetchall())
+            lines.append([name, spread(lakewright_times), spread(other)])
+            ratio = statistics.median(lakewright_times) / statistics.median(other)
             targets.append(at_most(f"{name}: time relative to PostgreSQL", ratio, 1))
 
         times = {}
         # The last format is repeated below, which the trailer of the binary one would prevent.
         for kind in ("binary", "text", "csv"):
             export = f"COPY ({ROWS.format(args.rows)}) TO STDOUT (FORMAT {kind})"
-            with theirs.cursor().copy(export) as copy:
+            with reference.cursor().copy(export) as copy:
                 data = b"".join(map(bytes, copy))
-            times[kind] = [load(theirs, kind, data) for _ in range(args.rounds)]
+            times[kind] = [load(reference, kind, data) for _ in range(args.rounds)]
             compare(kind, partial(by_copy, kind, data), times[kind])
-        with node.connect() as ours, ours.cursor() as cursor:
+        with node.connect() as lakewright, lakewright.cursor() as cursor:
             cursor.execute("SELECT * FROM copied")
             rows = cursor.fetch_arrow_table()
         compare("ADBC, against binary", partial(by_adbc, rows), times["binary"])

@@ -138,19 +138,19 @@ def measure(rows: int, queries: dict[str, str], args: argparse.Namespace) -> Tim
             # A restart empties the node's caches, but not the operating system's.
             node.stop(60)
             node.start()
-            with connect(**node.postgres()) as ours:
-                ours.execute("SELECT 1")
-                engines, count = {WARM: ours, **peers}, args.turns + 1
+            with connect(**node.postgres()) as lakewright:
+                lakewright.execute("SELECT 1")
+                engines, count = {WARM: lakewright, **peers}, args.turns + 1
                 first, *later = (
                     run_on_each(engines, query.format(n=1000 + turn, key=turn * rows // count))
                     for turn in range(count)
                 )
                 if name in LOOKUP:
-                    pair = {WARM: ours, "PostgreSQL": peers["PostgreSQL"]}
+                    pair = {WARM: lakewright, "PostgreSQL": peers["PostgreSQL"]}
                     times[SUSTAINED] = sustained(pair, rows, args.lookups)
             warm = {engine: median(turn[engine] for turn in later) for engine in engines}
-            theirs = cold_duckdb(node, peers["PostgreSQL"], query.format(n=1000, key=0))
-            times[name] = {COLD: first[WARM], COLD_DUCKDB: theirs, **warm}
+            duckdb_time = cold_duckdb(node, peers["PostgreSQL"], query.format(n=1000, key=0))
+            times[name] = {COLD: first[WARM], COLD_DUCKDB: duckdb_time, **warm}
     say(f"\n{rows:,} rows")
     engines = [COLD, COLD_DUCKDB, WARM, *peers]
     cells = [
@@ -169,9 +169,9 @@ def compare(
     pairs = [("cold", queries, COLD, cold_peer, None), ("warm", queries, WARM, peer, goal)]
     if queries == LOOKUP:
         pairs.append(("sustained", {SUSTAINED: ""}, WARM, peer, goal))
-    for state, names, ours, theirs, limit in pairs:
-        ratio = geometric_mean(times[name][ours] / times[name][theirs] for name in names)
-        name = f"{label}, {state} / {theirs}"
+    for state, names, engine, baseline, limit in pairs:
+        ratio = geometric_mean(times[name][engine] / times[name][baseline] for name in names)
+        name = f"{label}, {state} / {baseline}"
         yield at_most(name, ratio, limit) if limit else (name, f"{ratio:,.2f}", "", True)
 
 

@@ -92,9 +92,9 @@ def timed(work: Callable[..., Any], *args: Any) -> tuple[float, Any]:
 
 def check(got: list[tuple], expected: list[tuple]) -> None:
     assert len(got) == len(expected) > 0, (len(got), len(expected))
-    for own, other in zip(got, expected, strict=True):
-        for a, b in zip(own, other, strict=True):
-            assert math.isclose(a, b) if isinstance(b, float) else a == b, (own, other)
+    for row, other in zip(got, expected, strict=True):
+        for a, b in zip(row, other, strict=True):
+            assert math.isclose(a, b) if isinstance(b, float) else a == b, (row, other)
 
 
 class Tenant:

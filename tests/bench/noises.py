@@ -24,8 +24,8 @@ HEAVY = """SELECT COUNT(*), SUM(LENGTH(a.project_title) * b.n) FROM partner_cent
 
 
 def create(node, name, kind, token=None, **config):
-    made = ["--name", name, "--kind", kind, "--config", json.dumps(config)]
-    node.cli("connector", "create", *made, token=token)
+    flags = ["--name", name, "--kind", kind, "--config", json.dumps(config)]
+    node.cli("connector", "create", *flags, token=token)
 
 
 def prepare(node, token):

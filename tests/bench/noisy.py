@@ -49,8 +49,8 @@ def following(node, slug, rows):
         {"url": str(directory), "stream": "opportunity", "poll_ms": POLL_MS, "applies_all": True}
     )
     node.cli("pack", "load", "aws-partner", "--pin", token=token)
-    made = ["--name", "opps", "--kind", "files", "--config", config]
-    node.cli("connector", "create", *made, token=token)
+    flags = ["--name", "opps", "--kind", "files", "--config", config]
+    node.cli("connector", "create", *flags, token=token)
     node.cli("run", "start", "opps", "--mode", "streaming", token=token)
     lake.wait_until(f"{slug} has its rows", lambda: node.sql(COUNT, token) == [(rows,)], 300)
     return token, directory
@@ -140,9 +140,9 @@ def beside(a, node, neighbour, tenant):
         cores = (cpu_seconds(node.process.pid) - cpu) / a.seconds
     finally:
         over.set()
-    made = done.get(timeout=60)
+    noise_report = done.get(timeout=60)
     maker.kill()
-    return times, cores, made
+    return times, cores, noise_report
 
 
 def median(phases, what):
@@ -166,8 +166,8 @@ def main():
     node = lake.Node(folder, binary=a.binary, settings=quick)
     quiet = lake.Node(folder / "apart", binary=a.binary, settings=quick) if a.apart else node
     node.wrap = ["chrt", "--idle", "0"] if a.apart else []
-    for each in {node, quiet}:
-        each.start()
+    for member in {node, quiet}:
+        member.start()
     try:
         token, directory = following(node, "noisy", a.rows)
         noises.prepare(node, token)
@@ -181,13 +181,13 @@ def main():
             noises.end(node, token)
             calm.append(alone(a, node, neighbour))
     finally:
-        for each in {node, quiet}:
-            each.kill()
+        for member in {node, quiet}:
+            member.kill()
     shutil.rmtree(folder, ignore_errors=True)
     lines, limits = [], []
     for what in calm[0]:
-        each = ([f"{median([phase], what):.1f}" for phase in phases] for phases in (calm, loud))
-        lines.append([what, *map(" ".join, each)])
+        cells = ([f"{median([phase], what):.1f}" for phase in phases] for phases in (calm, loud))
+        lines.append([what, *map(" ".join, cells)])
         before, after = median(calm, what), median(loud, what)
         limits.append((what, f"{after / before:.2f}", LIMIT, after < LIMIT * before))
     say()

@@ -133,8 +133,8 @@ def time_duckdb(script: str, file: Path, expected: object) -> float:
         db.execute(script.format(file=file))
         db.execute("CHECKPOINT")
         seconds = time.perf_counter() - start
-        found = db.execute(DEAL_TOTALS.format("deals")).fetchall()
-    check(f"{file.name} in DuckDB", found, expected)
+        totals = db.execute(DEAL_TOTALS.format("deals")).fetchall()
+    check(f"{file.name} in DuckDB", totals, expected)
     return seconds
 
 
@@ -148,13 +148,13 @@ def files(work: Path, args: argparse.Namespace) -> Iterator[Target]:
     for name, file, goal in inputs:
         with fresh_node(work, args.binary) as node:
             warm(file)
-            ours = timed(node, "load", str(file))
+            load_seconds = timed(node, "load", str(file))
             check(file.name, node.sql(DEAL_TOTALS.format("deals")), expected)
         plain, same = (time_duckdb(script, file, expected) for script in (PLAIN_IMPORT, SAME_WORK))
-        say(f"{name}, {count:,} rows: Lakewright {ours:.1f} s")
+        say(f"{name}, {count:,} rows: Lakewright {load_seconds:.1f} s")
         for way, seconds in [("plain import", plain), ("same work", same)]:
-            say(f"  DuckDB, {way}: {seconds:.1f} s (Lakewright / DuckDB: {ours / seconds:.2f})")
-        yield at_most(f"{name} / DuckDB's plain import", ours / plain, goal)
+            say(f"  DuckDB, {way}: {seconds:.1f} s (Lakewright / DuckDB: {load_seconds / seconds:.2f})")
+        yield at_most(f"{name} / DuckDB's plain import", load_seconds / plain, goal)
 
 
 def postgres(work: Path, args: argparse.Namespace) -> Iterator[Target]:
@@ -180,10 +180,10 @@ def postgres(work: Path, args: argparse.Namespace) -> Iterator[Target]:
         pack = node.cli("pack", "infer", "--connector", "meter", as_json=False).stdout
         (node.source / "entities.yaml").write_text(pack)
         node.cli("pack", "load", str(node.source), "--pin")
-        ours = timed(node, "run", "start", "meter", "--follow")
+        snapshot_seconds = timed(node, "run", "start", "meter", "--follow")
         check("the snapshot", node.sql(EVENT_TOTALS.format("events")), expected)
-    say(f"PostgreSQL, {args.postgres_rows:,} rows: snapshot {ours:.1f} s, COPY TO {copy:.1f} s")
-    yield at_most("PostgreSQL snapshot / COPY TO", ours / copy, 3)
+    say(f"PostgreSQL, {args.postgres_rows:,} rows: snapshot {snapshot_seconds:.1f} s, COPY TO {copy:.1f} s")
+    yield at_most("PostgreSQL snapshot / COPY TO", snapshot_seconds / copy, 3)
 
 
 @contextmanager
@@ -238,7 +238,7 @@ def time_loads(cluster: Cluster, file: Path, tokens: list[str]) -> Cost:
         list(pool.map(load, range(len(tokens))))
     seconds = time.perf_counter() - start
     cpu = [cpu_seconds(pid) - earlier for pid, earlier in before.items()]
-    used = " + ".join(f"{own:.1f}" for own in cpu)
+    used = " + ".join(f"{node_cpu:.1f}" for node_cpu in cpu)
     say(f"  loaded in {seconds:.1f} s with {used} s of CPU; transfers so far: {cluster.parcels()}")
     return Cost(seconds, cpu)
 
@@ -276,8 +276,8 @@ def nodes(work: Path, args: argparse.Namespace) -> Iterator[Target]:
         with pinned_cluster(work, size, args.binary) as cluster:
             costs[size] = time_each_load(args.rows, 1, 2, cluster)
     yield at_most("CPU per narrow row on one node, µs", costs[1][-1].cpu[0] / args.rows * 1e6, 2)
-    for name, one, two in zip(("first", "second"), costs[1], costs[2], strict=True):
-        ratio = one.seconds / two.seconds
+    for name, single, two in zip(("first", "second"), costs[1], costs[2], strict=True):
+        ratio = single.seconds / two.seconds
         yield f"{name} load, speed of two nodes / one", f"{ratio:.2f}", "1.7", ratio >= 1.7
     share = max(costs[4][-1].cpu) / sum(costs[4][-1].cpu)
     yield at_most("busiest of four nodes, share of the CPU time", share, 0.35)

@@ -31,11 +31,11 @@ RECALL, MEMORY_MIB = 0.99, 250
 
 
 def vectors(count, seed):
-    shared, own = np.random.default_rng(0), np.random.default_rng(seed)
+    shared, rng = np.random.default_rng(0), np.random.default_rng(seed)
     subjects, axes = shared.normal(size=(200, 48)), shared.normal(size=(48, WIDTH))
-    latent = subjects[own.integers(200, size=count)] + own.normal(size=(count, 48))
-    made = (latent @ axes + 2 * own.normal(size=(count, WIDTH))).astype(np.float32)
-    return made / np.linalg.norm(made, axis=1, keepdims=True)
+    latent = subjects[rng.integers(200, size=count)] + rng.normal(size=(count, 48))
+    points = (latent @ axes + 2 * rng.normal(size=(count, WIDTH))).astype(np.float32)
+    return points / np.linalg.norm(points, axis=1, keepdims=True)
 
 
 class Numbered(Embeddings):
@@ -98,10 +98,10 @@ class Exchanged(Index):
 def tuned(product, settings, queries, truth):
     """The first setting that is good enough, and its recall."""
     for setting in settings:  # noqa: B007 - the last one is told where none is
-        found = recall([product.one(query) for query in queries], truth)
-        if found >= RECALL:
+        achieved = recall([product.one(query) for query in queries], truth)
+        if achieved >= RECALL:
             break
-    return setting, found
+    return setting, achieved
 
 
 def timed(product, queries):
@@ -170,8 +170,8 @@ def lakewright(a, base, queries, peers):
         reset_peak(pid)
         before, index = memory_mib(pid, "VmRSS"), Index(node)
         with contextlib.closing(Exchanged(node)) as exchanged:
-            own = {"Lakewright": (exchanged, ["none"]), "Lakewright, ADBC": (index, ["none"])}
-            lines = measured(own | peers, queries, exact(base, queries))
+            clients = {"Lakewright": (exchanged, ["none"]), "Lakewright, ADBC": (index, ["none"])}
+            lines = measured(clients | peers, queries, exact(base, queries))
         more = memory_mib(pid, "VmHWM") - before
         cpu = cpu_seconds(pid)
         index.many(queries)
@@ -207,14 +207,14 @@ def main():
     a = parser.parse_args()
     base, queries = vectors(a.rows, seed=1), vectors(QUERIES, seed=2)
     say(f"search: {a.rows:,} vectors of {WIDTH} numbers")
-    known = {"pgvector": pgvector_table, "LanceDB": lancedb_table, "FAISS": faiss_index}
-    with contextlib.ExitStack() as held:
+    builders = {"pgvector": pgvector_table, "LanceDB": lancedb_table, "FAISS": faiss_index}
+    with contextlib.ExitStack() as stack:
         peers = {}
         for name in filter(None, a.peers.split(",")):
             say(f"  {name} builds its index")
-            peers[name] = held.enter_context(known[name](base))
+            peers[name] = stack.enter_context(builders[name](base))
         lines, limits = lakewright(a, base, queries, peers)
-    own, by_adbc, *_ = lines.values()
+    by_exchange, by_adbc, *_ = lines.values()
     say()
     table(
         [
@@ -226,14 +226,14 @@ def main():
             f"{AT_ONCE} a call",
         ],
         [
-            [name, setting, f"{found:.3f}", f"{one:,.0f}", f"{cpu:.2f}", f"{many:,.0f}"]
-            for name, (setting, found, one, cpu, many) in lines.items()
+            [name, setting, f"{achieved:.3f}", f"{single:,.0f}", f"{cpu:.2f}", f"{many:,.0f}"]
+            for name, (setting, achieved, single, cpu, many) in lines.items()
         ],
     )
-    least = min(own[1], by_adbc[1])
+    least = min(by_exchange[1], by_adbc[1])
     limits.append(("recall", f"{least:.3f}", RECALL, least >= RECALL))
     for name in [name for name in ("pgvector", "LanceDB") if name in lines]:
-        for client, line in {"DoExchange": own, "ADBC": by_adbc}.items():
+        for client, line in {"DoExchange": by_exchange, "ADBC": by_adbc}.items():
             ratio = line[2] / lines[name][2]
             limits.append((f"{client} against {name}, one a call", f"{ratio:.2f}", 1, ratio > 1))
     hold_to(limits)

@@ -60,8 +60,8 @@ def lancedb_search(directory: Path, texts: list[str]) -> Search:
     notes.create_index("body", config=FTS())
 
     def search(query: str) -> list[str]:
-        found = notes.search(query, query_type="fts").select(["id", "_score"]).limit(K)
-        return found.to_arrow()["id"].to_pylist()
+        hits = notes.search(query, query_type="fts").select(["id", "_score"]).limit(K)
+        return hits.to_arrow()["id"].to_pylist()
 
     return search
 

@@ -45,7 +45,7 @@ def embedding(node, count):
     tokenizer = Tokenizer.from_file(str(next(node.lake.rglob("tokenizer.json"))))
     tokenizer.no_truncation()
     tokenizer.no_padding()
-    tokens = sum(len(each.ids) for each in tokenizer.encode_batch(texts))
+    tokens = sum(len(encoding.ids) for encoding in tokenizer.encode_batch(texts))
     before = cpu_seconds(node.process.pid)
     feed(node, "0.ndjson", *({"id": str(n), "at": 1, "title": t} for n, t in enumerate(texts)))
     state = "SELECT stale, vectors_stale FROM system.indexes"
@@ -80,8 +80,8 @@ def freshness(node, seconds):
                 )
             for what, sql in asked.items():
                 cursor.execute(sql)
-                for (found,) in cursor.fetchall():
-                    seen[what].setdefault(found.split()[0], time.monotonic())
+                for (passage,) in cursor.fetchall():
+                    seen[what].setdefault(passage.split()[0], time.monotonic())
             time.sleep(0.1)
     silver = seen.pop("silver")
     return [sorted(at[mark] - silver.get(mark, at[mark]) for mark in at) for at in seen.values()]

@@ -31,13 +31,13 @@ def main():
         node.start()
         try:
             node.cli("model", "add", a.model, "--name", "model", "--tenant", "system", timeout=600)
-            found = scores(node, a.folder, "model")
+            by_mode = scores(node, a.folder, "model")
         finally:
             node.kill()
     limits = {"words": a.words, "both": a.both}
     say()
-    table(["", "nDCG@10", "limit"], [[m, f"{s:.3f}", limits.get(m, "")] for m, s in found.items()])
-    if any(found[mode] < least for mode, least in limits.items()):
+    table(["", "nDCG@10", "limit"], [[m, f"{s:.3f}", limits.get(m, "")] for m, s in by_mode.items()])
+    if any(by_mode[mode] < least for mode, least in limits.items()):
         sys.exit("bench: a limit is missed")
 
 

@@ -141,11 +141,11 @@ class Seller:
             offer(f"offer-{n}", n, self.today - timedelta(n % 90), 5000)
             for n in range(1, customers + 1)
         ]
-        for own in feeds.agreements:
-            name, buyer = own["proposalSummary"]["offerId"], int(own["acceptor"]["accountId"])
-            released = date.fromisoformat(own["startTime"][:10]) - timedelta(7)
+        for listed in feeds.agreements:
+            name, buyer = listed["proposalSummary"]["offerId"], int(listed["acceptor"]["accountId"])
+            released = date.fromisoformat(listed["startTime"][:10]) - timedelta(7)
             offers.append(
-                offer(name, buyer, released, int(own["estimatedCharges"]["agreementValue"]))
+                offer(name, buyer, released, int(listed["estimatedCharges"]["agreementValue"]))
             )
         write_records(self.node.source / "offers", offers)
         self.connect("offers", stream="marketplace_offer")
@@ -171,7 +171,7 @@ class Seller:
                 check(path, reply.status, 200)
             faults += [(path, text) for text in re.findall(UNANSWERED, reply.text)]
             seconds[path], cpu = statistics.median(times[1:]), (self.cpu() - cpu) / LOADS
-            figures = [f"{own:.2f}" for own in (times[0], seconds[path], cpu)]
+            figures = [f"{figure:.2f}" for figure in (times[0], seconds[path], cpu)]
             rows.append([path, str(len(blocks(reply.text))), *figures])
         table(["page", "blocks", "first load", "later loads", "CPU seconds"], rows)
         check("the blocks without an answer", faults, [])

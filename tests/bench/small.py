@@ -70,30 +70,30 @@ def writes(node: lake.Node) -> Iterator[Target]:
             for key in range(2 * ROWS + number, 2 * ROWS + INSERTS, WRITERS):
                 time_insert(db, key)
 
-    with listening(fsync="on") as server, connect(node) as ours, server.create()[1] as theirs:
-        for db in (ours, theirs):
+    with listening(fsync="on") as server, connect(node) as lakewright, server.create()[1] as postgres:
+        for db in (lakewright, postgres):
             db.execute("CREATE TABLE t (id bigint PRIMARY KEY, units bigint)")
             db.execute(f"INSERT INTO t SELECT i, 0 FROM generate_series(1, {ROWS}) g(i)")
         keys = range(ROWS + 1, ROWS + 1 + INSERTS)
-        pairs = [(time_insert(ours, key), time_insert(theirs, key)) for key in keys]
-        own, peer = zip(*pairs, strict=True)
+        pairs = [(time_insert(lakewright, key), time_insert(postgres, key)) for key in keys]
+        lakewright_times, peer = zip(*pairs, strict=True)
         start = time.perf_counter()
         with ThreadPoolExecutor(WRITERS) as pool:
             list(pool.map(write, range(WRITERS)))
-        speed_up = INSERTS * mean(own) / (time.perf_counter() - start)
-        check("the inserts", ours.execute("SELECT sum(units) FROM t").fetchone(), (2 * INSERTS,))
+        speed_up = INSERTS * mean(lakewright_times) / (time.perf_counter() - start)
+        check("the inserts", lakewright.execute("SELECT sum(units) FROM t").fetchone(), (2 * INSERTS,))
     say(
-        f"one insert: Lakewright {median(own) * 1e3:.1f} ms, PostgreSQL {median(peer) * 1e3:.2f} ms"
+        f"one insert: Lakewright {median(lakewright_times) * 1e3:.1f} ms, PostgreSQL {median(peer) * 1e3:.2f} ms"
     )
-    yield at_most("one insert / PostgreSQL", median(own) / median(peer), 5)
+    yield at_most("one insert / PostgreSQL", median(lakewright_times) / median(peer), 5)
     yield f"inserts per second, {WRITERS} writers / one", f"{speed_up:.2f}", "3", speed_up >= 3
 
 
 def await_sum(db: Connection, table: str, expected: int) -> None:
     deadline = time.monotonic() + 120
-    while (found := db.execute(f"SELECT sum(units) FROM {table}").fetchone()) != (expected,):
+    while (total := db.execute(f"SELECT sum(units) FROM {table}").fetchone()) != (expected,):
         if time.monotonic() > deadline:
-            check(table, found, (expected,))
+            check(table, total, (expected,))
         time.sleep(0.01)
 
 

@@ -140,17 +140,17 @@ def into_lakewright(a, tap):
     node.start()
     try:
         node.token = node.tenant("acme")
-        made = ["--name", "events", "--kind", "singer", "--config", json.dumps({"tap": tap.name})]
-        node.cli("connector", "create", *made)
+        flags = ["--name", "events", "--kind", "singer", "--config", json.dumps({"tap": tap.name})]
+        node.cli("connector", "create", *flags)
         (folder / "pack").mkdir()
         inferred = node.cli("pack", "infer", "--connector", "events", as_json=False).stdout
         (folder / "pack" / "entities.yaml").write_text(inferred)
         node.cli("pack", "load", str(folder / "pack"), "--pin")
-        own = rate(a, lambda: node.cli("run", "start", "events", "--follow", timeout=600))
+        records_per_second = rate(a, lambda: node.cli("run", "start", "events", "--follow", timeout=600))
         assert node.sql("SELECT count(*) FROM events") == [(a.records,)]
     finally:
         node.kill()
-    return own
+    return records_per_second
 
 
 def singer(a, folder):
@@ -177,15 +177,15 @@ def singer(a, folder):
             yield shell(f"{source} | {target} >/dev/null")
 
     turns = [list(turn()) for _ in range(a.turns)]
-    alone, live, live_peer, own, peer = map(statistics.median, zip(*turns, strict=True))
-    rates = [(live, live_peer), (own, peer)]
+    alone, live, live_peer, from_recording, peer = map(statistics.median, zip(*turns, strict=True))
+    rates = [(live, live_peer), (from_recording, peer)]
     names = [f"the tap, {alone:,.0f} alone", "its recorded lines"]
     cells = [[name, *(f"{r:,.0f}" for r in of)] for name, of in zip(names, rates, strict=True)]
     table(["records a second", "Lakewright", "target-parquet"], cells)
     return [
         ("Singer: against the tap alone", f"{live / alone:.2f}", 0.9, live >= 0.9 * alone),
         ("against target-parquet", f"{live / live_peer:.2f}", 3, live >= 3 * live_peer),
-        ("recorded lines, against target-parquet", f"{own / peer:.2f}", 3, own >= 3 * peer),
+        ("recorded lines, against target-parquet", f"{from_recording / peer:.2f}", 3, from_recording >= 3 * peer),
     ]
 
 

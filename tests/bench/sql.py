@@ -126,10 +126,10 @@ def without_cache(suite: Suite, node: lake.Node, turns: int) -> Target:
 def ratios(times: Times) -> Iterator[Target]:
     rows = [[n, *(f"{s * 1000:.0f} ms" for s in row.values())] for n, row in times.items()]
     table(["query", *times[1]], rows)
-    for ours, theirs, goal in RATIOS:
-        if ours in times[1]:
-            name = f"time, {ours} / {theirs}"
-            ratio = geometric_mean(row[ours] / row[theirs] for row in times.values())
+    for engine, peer, goal in RATIOS:
+        if engine in times[1]:
+            name = f"time, {engine} / {peer}"
+            ratio = geometric_mean(row[engine] / row[peer] for row in times.values())
             yield at_most(name, ratio, goal) if goal else (name, f"{ratio:.2f}", "", True)
 
 
@@ -153,10 +153,10 @@ def cpu_ratios(suite: Suite, node: lake.Node, turns: int) -> Iterator[Target]:
     shares = []
     with node.connect() as connection:
         for number, query in suite.queries.items():
-            ours = cpu_time(partial(fetch, connection, query), node_clock, turns)
-            theirs = cpu_time(partial(duckdb, query), time.process_time, turns)
-            shares.append(ours / theirs)
-            rows.append([number, f"{ours * 1000:.0f}", f"{theirs * 1000:.0f}", f"{shares[-1]:.2f}"])
+            node_cpu = cpu_time(partial(fetch, connection, query), node_clock, turns)
+            duckdb_cpu = cpu_time(partial(duckdb, query), time.process_time, turns)
+            shares.append(node_cpu / duckdb_cpu)
+            rows.append([number, f"{node_cpu * 1000:.0f}", f"{duckdb_cpu * 1000:.0f}", f"{shares[-1]:.2f}"])
     table(["query", "warm, CPU ms", "DuckDB", "ratio"], rows)
     yield at_most("weblog: CPU time, warm / DuckDB", geometric_mean(shares), 1.0)
     yield "weblog: the worst query", f"{max(shares):.2f}", "", True
@@ -197,14 +197,14 @@ def measure(name: str, args: argparse.Namespace) -> Iterator[Target]:
                 yield from cpu_ratios(suite, node, args.turns)
             return
         nodes = {"warm": node} | ({} if args.no_s3 else {"on S3": copy_to_s3(node, cleanup)})
-        for label, each in nodes.items():
-            yield (checked := check(name if each is node else f"{name} {label}", suite, each))
+        for label, member in nodes.items():
+            yield (checked := check(name if member is node else f"{name} {label}", suite, member))
             if not checked[-1]:
                 return
         with ExitStack() as connections:
             engines = {
-                label: partial(fetch, connections.enter_context(each.connect()))
-                for label, each in nodes.items()
+                label: partial(fetch, connections.enter_context(member.connect()))
+                for label, member in nodes.items()
             }
             times = warm_times(suite, engines | peers(suite), args.turns)
         yield check(f"{name} from the column cache", suite, node)

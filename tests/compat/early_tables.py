@@ -29,7 +29,7 @@ def write_first_day(owner: Database) -> None:
     owner.sql(OPEN)
     for table in "lead", "other", "daily":
         owner.sql(f"CREATE TABLE {table} (id int, mail text)")
-        with owner.connect() as own, own.cursor().copy(f"COPY {table} FROM STDIN") as copy:
+        with owner.connect() as connection, connection.cursor().copy(f"COPY {table} FROM STDIN") as copy:
             copy.write_row((1, MAIL))
     owner.sql(f"CREATE TABLE sown (id int, mail text); INSERT INTO sown VALUES (1, '{MAIL}')")
     [(seed,)] = owner.sql("SELECT min(tablename) FROM pg_tables WHERE tablename ~ '^seed_sown'")
@@ -72,8 +72,8 @@ def record(binary: Path, directory: Path) -> None:
         node.stop()
     kept = directory / "kept"
     keep(node, kept / "stopped")
-    made = {"made": today(), "tokens": {"owner": node.token, "viewer": viewer}}
-    (kept / "made.json").write_text(json.dumps(made))
+    manifest = {"made": today(), "tokens": {"owner": node.token, "viewer": viewer}}
+    (kept / "made.json").write_text(json.dumps(manifest))
     with tarfile.open(ARCHIVE, "w:xz", preset=9) as tar:
         tar.add(kept, ".", filter=nobodys)
 

@@ -93,10 +93,10 @@ def fill(node: Node) -> dict[str, str]:
     (saved := node.dir / "saved").mkdir()
     (saved / "questions.yaml").write_text(QUESTIONS)
     node.cli("apply", str(saved))
-    own = ("--tenant", "acme")
-    node.cli("user", "create", *own, "--email", VIEWER, "--role", "viewer", token=admin)
-    node.cli("sql", *own, "; ".join(RULES), token=admin)
-    viewer = node.json("token", "create", *own, "--user", VIEWER, token=admin)
+    tenant_flags = ("--tenant", "acme")
+    node.cli("user", "create", *tenant_flags, "--email", VIEWER, "--role", "viewer", token=admin)
+    node.cli("sql", *tenant_flags, "; ".join(RULES), token=admin)
+    viewer = node.json("token", "create", *tenant_flags, "--user", VIEWER, token=admin)
     return {"engineer": node.token, "viewer": viewer["secret"]}
 
 
@@ -118,8 +118,8 @@ def record(binary: Path, directory: Path) -> None:
         keep(node, directory / "kept")
     finally:
         node.kill()
-    made = {"ended": time.time() + ahead, "tokens": tokens}
-    (directory / "kept" / "made.json").write_text(json.dumps(made))
+    manifest = {"ended": time.time() + ahead, "tokens": tokens}
+    (directory / "kept" / "made.json").write_text(json.dumps(manifest))
     with tarfile.open(ARCHIVE, "w:xz", preset=9) as tar:
         tar.add(directory / "kept", ".", filter=nobodys)
 
@@ -128,11 +128,11 @@ def opened(directory: Path) -> tuple[Node, str]:
     """Returns a node, not yet started, ten minutes after the recording, and the viewer's token."""
     with tarfile.open(ARCHIVE) as tar:
         tar.extractall(directory)
-    made = json.loads((directory / "made.json").read_text())
+    manifest = json.loads((directory / "made.json").read_text())
     node = Node(directory)
-    node.env = clock(int(made["ended"] + 600 - time.time()))
-    node.token = made["tokens"]["engineer"]
-    return node, made["tokens"]["viewer"]
+    node.env = clock(int(manifest["ended"] + 600 - time.time()))
+    node.token = manifest["tokens"]["engineer"]
+    return node, manifest["tokens"]["viewer"]
 
 
 if __name__ == "__main__":

@@ -94,8 +94,8 @@ def record(binary: Path, directory: Path) -> None:
     finally:
         node.kill()
     shutil.copytree(node.source, kept / "source")
-    made = {"ended": time.time() + ahead, "tokens": tokens}
-    (kept / "made.json").write_text(json.dumps(made))
+    manifest = {"ended": time.time() + ahead, "tokens": tokens}
+    (kept / "made.json").write_text(json.dumps(manifest))
     with tarfile.open(ARCHIVE, "w:xz", preset=9) as tar:
         tar.add(kept, ".", filter=nobodys)
 
@@ -104,11 +104,11 @@ def opened(directory: Path, end: str) -> tuple[Node, Tokens]:
     """Returns a node, not yet started, on a copy of the lake ten minutes after its recording."""
     with tarfile.open(ARCHIVE) as tar:
         tar.extractall(directory)
-    made: dict[str, Any] = json.loads((directory / "made.json").read_text())
+    manifest: dict[str, Any] = json.loads((directory / "made.json").read_text())
     (directory / "source").rename(directory / end / "source")
     node = Node(directory / end)
-    node.env = clock(int(made["ended"] + 600 - time.time()))
-    return node, made["tokens"]
+    node.env = clock(int(manifest["ended"] + 600 - time.time()))
+    return node, manifest["tokens"]
 
 
 if __name__ == "__main__":

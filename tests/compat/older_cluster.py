@@ -42,11 +42,11 @@ def opened(directory: Path) -> tuple[Cluster, str]:
     """Returns the cluster, not yet started, a minute after the recording, and a user's token."""
     with tarfile.open(ARCHIVE) as tar:
         tar.extractall(directory)
-    made = json.loads((directory / "made.json").read_text())
+    manifest = json.loads((directory / "made.json").read_text())
     cluster = Cluster(directory)
     for node in cluster.nodes:
-        node.env = clock(int(made["ended"] + 60 - time.time()))
-    return cluster, made["token"]
+        node.env = clock(int(manifest["ended"] + 60 - time.time()))
+    return cluster, manifest["token"]
 
 
 if __name__ == "__main__":

@@ -29,8 +29,8 @@ PUSH_KEY = "before-2.0"
 
 def mix_with_samples(node: Node) -> None:
     """The name and the address make a connector one of the demo, which has too many records."""
-    (own := node.dir / "spend.csv").write_text("id,amount\n1,100\n")
-    node.cli("load", str(own), "--key", "id")
+    (spend_file := node.dir / "spend.csv").write_text("id,amount\n1,100\n")
+    node.cli("load", str(spend_file), "--key", "id")
     tenant = f"tenant_id={node.json('tenant', 'show', 'acme')['id']}"
     (upload := node.lake / "uploads" / tenant / "upload=demo-crm").mkdir(parents=True)
     (upload / "sample.ndjson").write_text('{"id": 2, "amount": 9000}\n')
@@ -58,8 +58,8 @@ def record(binary: Path, directory: Path) -> None:
         node.settled(node.run(connector="shop"))
         node.stop()
         keep(node, kept / "stopped")
-    made = {"made": datetime.datetime.now(datetime.UTC).date().isoformat(), "token": node.token}
-    (kept / "made.json").write_text(json.dumps(made))
+    manifest = {"made": datetime.datetime.now(datetime.UTC).date().isoformat(), "token": node.token}
+    (kept / "made.json").write_text(json.dumps(manifest))
     with tarfile.open(ARCHIVE, "w:xz", preset=9) as tar:
         tar.add(kept, ".", filter=nobodys)
 

@@ -26,7 +26,7 @@ def free_addresses(count: int, is_one_host: bool) -> list[Addresses]:
     On separate hosts they have the same ports, as in the manual, so that links name the balancer.
     """
     if is_one_host:
-        return [own for _ in range(count) for own in free_addresses(1, False)]
+        return [address for _ in range(count) for address in free_addresses(1, False)]
     ports = dict(zip(PORTS, free_ports(len(PORTS)), strict=True))
     return [{name: f"127.0.0.{n + 1}:{port}" for name, port in ports.items()} for n in range(count)]
 
@@ -126,12 +126,12 @@ class BalancedCluster(Cluster):
     ) -> None:
         super().__init__(directory, 3, settings, faulty=True, binary=binary, storage=storage)
         # The certificates name only 127.0.0.1.
-        own, *listeners = free_addresses(1 + len(self.nodes), certificates is not None)
+        front_addresses, *listeners = free_addresses(1 + len(self.nodes), certificates is not None)
         for node, addresses in zip(self.nodes, listeners, strict=True):
             node.settings += [f"{name}.listen={address}" for name, address in addresses.items()]
         self.lag_ms, self.lagging = lag_ms, self.nodes[-1]
-        self.balancer = Balancer(self.dir, own, listeners, certificates)
-        self.front = Front(self, own)
+        self.balancer = Balancer(self.dir, front_addresses, listeners, certificates)
+        self.front = Front(self, front_addresses)
         for node in (self.front, *self.nodes):
             node.ca = certificates and certificates / "ca.pem"
 

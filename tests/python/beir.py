@@ -42,8 +42,8 @@ def scores(node, folder, model):
     index = f"search: [{{name: note_text, table: note, text: [title, body], model: {model}}}]"
     installed(node, node.dir / "pack", index)
     notes = (
-        {"id": str(each["_id"]), "at": 1, "title": each.get("title"), "body": each["text"]}
-        for each in lines(folder / "corpus.jsonl")
+        {"id": str(document["_id"]), "at": 1, "title": document.get("title"), "body": document["text"]}
+        for document in lines(folder / "corpus.jsonl")
     )
     feed(node, "corpus.ndjson", *notes)
     current(node, seconds=24 * 3_600)

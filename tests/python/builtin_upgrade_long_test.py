@@ -57,8 +57,8 @@ def bookings(node: Node) -> float:
 
 def opened_during_upgrade(directory: Path, release: str = "0.3") -> Node:
     """Returns a node on a release's lake that behaves as if others had yet to be upgraded."""
-    node, made = opened(ROOT / "tests" / "compat" / release / ARCHIVE, directory, "stopped")
-    node.token = made["tokens"]["acme"]
+    node, manifest = opened(ROOT / "tests" / "compat" / release / ARCHIVE, directory, "stopped")
+    node.token = manifest["tokens"]["acme"]
     node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "26"}
     return node
 
@@ -107,9 +107,9 @@ def test_a_pack_that_cannot_follow_says_why_and_follows_after_the_repair(tmp_pat
     node = opened_during_upgrade(tmp_path, "0.1")
     with node:
         # Later versions of the pack have a lookup that reads a table with this name.
-        own = tmp_path / "marketplace_product.csv"
-        own.write_text("id,n\nA,1\n")
-        node.cli("load", str(own))
+        product_file = tmp_path / "marketplace_product.csv"
+        product_file.write_text("id,n\nA,1\n")
+        node.cli("load", str(product_file))
     node.env = {}
     with node:
         alerts = "SELECT message FROM system.alerts WHERE subject = 'pack aws-partner'"

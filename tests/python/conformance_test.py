@@ -78,8 +78,8 @@ class Tenant:
 
     def create(self, name, check=True, **other):
         config = json.dumps({**self.source.config, **other})
-        made = ["--name", name, "--kind", self.source.kind, "--config", config]
-        return self.cli("connector", "create", *made, check=check)
+        flags = ["--name", name, "--kind", self.source.kind, "--config", config]
+        return self.cli("connector", "create", *flags, check=check)
 
     def start(self, *flags):
         return self.cli("run", "start", "events", "--stream", self.source.stream, *flags).stdout
@@ -207,8 +207,8 @@ def test_wrong_credentials_are_told_and_not_shown(kind, node, request):
     tenant = Tenant(kind, node, request)
     done = tenant.create("wrong", check=False, **tenant.source.wrong)
     done = done if done.returncode else tenant.cli("connector", "test", "wrong", check=False)
-    told = done.stdout + done.stderr
-    assert done.returncode and kind.refusal in told and "another-key" not in told, told
+    output = done.stdout + done.stderr
+    assert done.returncode and kind.refusal in output and "another-key" not in output, output
 
 
 def test_secrets_that_a_new_configuration_lacks_stay_unless_they_are_dropped(node, request):
@@ -217,16 +217,16 @@ def test_secrets_that_a_new_configuration_lacks_stay_unless_they_are_dropped(nod
     tenant.cli("connector", "update", "events", "--config", config)
     tenant.cli("connector", "test", "events")
     tenant.cli("connector", "update", "events", "--config", config, "--drop-secrets")
-    told = tenant.cli("connector", "test", "events", check=False)
-    assert told.returncode and "password" in told.stdout + told.stderr
+    tested = tenant.cli("connector", "test", "events", check=False)
+    assert tested.returncode and "password" in tested.stdout + tested.stderr
 
 
 @pytest.mark.parametrize("kind", ALL if SOAK else ASKED[:4], ids=lambda kind: kind.kind)
 def test_a_clock_that_is_an_hour_wrong_loses_nothing(kind, skewed, request):
     tenant = Tenant(kind, skewed, request)
     if kind.minds_clocks:
-        told = tenant.cli("connector", "test", "events", check=False).stdout
-        assert "this machine's clock is wrong" in told, told
+        output = tenant.cli("connector", "test", "events", check=False).stdout
+        assert "this machine's clock is wrong" in output, output
         return
     for _ in range(2):
         run = tenant.follow()
@@ -265,8 +265,8 @@ class Putter:
     def check(self):
         assert self.before_last_kill, "no call between the kills was acknowledged"
         wait_until("a last call is acknowledged", self.put, 120)
-        found = dict(self.node.sql('SELECT "call", count(*) FROM put GROUP BY 1', self.token))
-        assert self.acknowledged <= found.keys() and set(found.values()) == {10}, found
+        counts = dict(self.node.sql('SELECT "call", count(*) FROM put GROUP BY 1', self.token))
+        assert self.acknowledged <= counts.keys() and set(counts.values()) == {10}, counts
 
 
 def killed():

@@ -22,8 +22,8 @@ def connect(node, kind, config):
     if not node.token:
         node.token = node.tenant("acme")
         node.cli("pack", "load", "crm", "--pin", "--tenant", "acme")
-    made = ["--name", "crm", "--kind", kind, "--config", json.dumps(config)]
-    return node.cli("connector", "create", "--tenant", "acme", *made, check=False)
+    flags = ["--name", "crm", "--kind", kind, "--config", json.dumps(config)]
+    return node.cli("connector", "create", "--tenant", "acme", *flags, check=False)
 
 
 def read(node, *more):
@@ -60,8 +60,8 @@ def test_a_sales_organisation_is_tables_that_follow_it(node):
         config = {"url": org.address, "client_id": "app", "client_secret": "another"}
         assert "Salesforce login failed" in connect(node, "salesforce", config).stderr
         config["client_secret"] = "a secret"
-        made = connect(node, "salesforce", config)
-        assert made.returncode == 0, made.stderr
+        created = connect(node, "salesforce", config)
+        assert created.returncode == 0, created.stderr
         tested = node.cli("connector", "test", "--tenant", "acme", "crm").stdout
         assert f"account {ORGANISATION} can be read" in tested
         read(node)
@@ -104,8 +104,8 @@ def test_salesforce_has_other_ways_in(node, way):
             "private_key": {"private_key": pem.decode(), "username": "reader@acme.example"},
         }
         config = {"url": org.address, "client_id": "app", "objects": ["Account"], **ways[way]}
-        made = connect(node, "salesforce", config)
-        assert made.returncode == 0, made.stderr
+        created = connect(node, "salesforce", config)
+        assert created.returncode == 0, created.stderr
         read(node)
         assert node.sql("SELECT count(*) FROM crm_account") == [(3,)]
         shown = node.cli("connector", "show", "--tenant", "acme", "crm").stdout
@@ -122,8 +122,8 @@ def test_hubspots_objects_are_tables_that_follow_them(node):
             deal = {"dealname": f"Deal {i}", "amount": str(100 * i), "dealstage": "qualify"}
             portal.put("deals", str(100 + i), 30, to, hs_is_closed_won="false", **deal)
         config = {"url": portal.address, "access_token": TOKEN}
-        made = connect(node, "hubspot", config)
-        assert made.returncode == 0, made.stderr
+        created = connect(node, "hubspot", config)
+        assert created.returncode == 0, created.stderr
         read(node)
         assert len(deals(node)) == 5
         assert deals(node)[1] == ("Deal 1", "100.00", "qualify", False, "Müller GmbH")
@@ -153,10 +153,10 @@ def test_more_changes_at_one_instant_than_a_search_shows_are_all_read(node):
 def test_deals_meet_the_opportunities_that_aws_knows(node):
     with Salesforce() as org:
         fill(org)
-        made = connect(
+        created = connect(
             node, "salesforce", {"url": org.address, "client_id": "a", "client_secret": "a secret"}
         )
-        assert made.returncode == 0, made.stderr
+        assert created.returncode == 0, created.stderr
         read(node)
         node.cli("pack", "load", str(INGEST_PACK), "--pin", "--tenant", "acme")
         opportunity = {
@@ -170,8 +170,8 @@ def test_deals_meet_the_opportunities_that_aws_knows(node):
         }
         (node.source / "one.ndjson").write_text(json.dumps(opportunity) + "\n")
         config = json.dumps({"url": str(node.source), "stream": "opportunity"})
-        made = ["--name", "aws", "--kind", "files", "--config", config]
-        node.cli("connector", "create", "--tenant", "acme", *made)
+        flags = ["--name", "aws", "--kind", "files", "--config", config]
+        node.cli("connector", "create", "--tenant", "acme", *flags)
         node.cli("run", "start", "--tenant", "acme", "aws")
         both = """SELECT d.name, o.lifecycle_stage FROM crm_deal AS d
             JOIN partner_central_opportunity AS o ON o.partner_opportunity_identifier = d.deal_id"""
@@ -184,8 +184,8 @@ def test_a_node_that_dies_loses_and_doubles_no_deal(node):
             org.put("Opportunity", f"006{i:04}", 30, Name=f"Deal {i}", Amount=i)
         config = {"url": org.address, "client_id": "app", "client_secret": "a secret"}
         config |= {"objects": ["Opportunity"], "poll_seconds": 0.2}
-        made = connect(node, "salesforce", config)
-        assert made.returncode == 0, made.stderr
+        created = connect(node, "salesforce", config)
+        assert created.returncode == 0, created.stderr
         node.cli("run", "start", "--tenant", "acme", "crm", "--mode", "streaming")
         results = [0]
         for number in range(6):

@@ -51,10 +51,10 @@ def test_a_kept_plan_follows_commits_and_the_clock(node):
 
 
 def test_an_open_exchange_ends_with_its_token(node):
-    made = node.json("token", "create", "--name", "short")
-    with Exchange(node, TITLE, made["secret"]) as exchange:
+    created = node.json("token", "create", "--name", "short")
+    with Exchange(node, TITLE, created["secret"]) as exchange:
         assert rows(exchange, "a") == ["apples"]
-        node.cli("token", "revoke", made["id"])
+        node.cli("token", "revoke", created["id"])
         with pytest.raises(flight.FlightUnauthenticatedError):
             rows(exchange, "a")
 

@@ -147,11 +147,11 @@ def test_what_is_open_is_said_and_can_be_told(here):
     done = here("pack", "infer", "a.csv")
     assert "--dates day-first" in done.stderr and "--decimals comma" in done.stderr
     assert "from: '$.due', type: string" in done.stdout
-    told = ["--dates", "month-first", "--decimals", "comma"]
-    assert "format: '%m/%d/%Y'" in here("pack", "infer", "a.csv", *told).stdout
+    flags = ["--dates", "month-first", "--decimals", "comma"]
+    assert "format: '%m/%d/%Y'" in here("pack", "infer", "a.csv", *flags).stdout
     refused = here("load", "a.csv", check=False)
     assert refused.returncode != 0 and "--decimals point" in refused.stderr
-    here("load", "a.csv", *told)
+    here("load", "a.csv", *flags)
     assert rows(here, "SELECT amount FROM a ORDER BY id") == [(12500,), (1250,)]
     latin = "id;name\n0017;J\xfcrgen\n0018;Zo\xeb\n".encode("latin-1")
     (here.at / "names.csv").write_bytes(latin)

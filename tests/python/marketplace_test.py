@@ -64,8 +64,8 @@ def test_a_sellers_products_offers_and_agreements_are_tables(node):
             ("product", "marketplace_product:prod-1"),
             ("subscriber", "aws_account:012345678901"),
         }
-        made = "SELECT count(*) FROM information_schema.tables WHERE table_name = 'edges'"
-        wait_until("the graph is made", lambda: node.sql(made) == [(1,)], 300)
+        table_count = "SELECT count(*) FROM information_schema.tables WHERE table_name = 'edges'"
+        wait_until("the graph is made", lambda: node.sql(table_count) == [(1,)], 300)
         wait_until("it has what is sold", lambda: sold <= set(node.sql(LINKS)), 300)
 
         # The next run asks for what changed, and for nothing else.

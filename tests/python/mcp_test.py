@@ -59,7 +59,7 @@ def ask(node: Node, *calls: Call, token: str = "", mode: str = "auto") -> list[A
 
 @pytest.mark.parametrize("mode", ["auto", "legacy"])
 def test_each_answer_has_its_freshness_and_a_working_link(node: Node, mode: str) -> None:
-    listed, values, compared, found, traced, rows = answers = ask(
+    listed, values, compared, searched, traced, rows = answers = ask(
         node,
         ("list_metrics", {}),
         ("query_metrics", {"metrics": ["revenue"], "by": ["buyer", "month"], "limit": 2}),
@@ -82,7 +82,7 @@ def test_each_answer_has_its_freshness_and_a_working_link(node: Node, mode: str)
         ["Ada", "2025-02-01", "30.00", "0"],
     ]
     assert [group["contribution"] for group in compared["contributors"]] == ["-70.10", "5.00"]
-    assert "paid by cheque" in found["rows"][0]
+    assert "paid by cheque" in searched["rows"][0]
     assert "first order" in traced["sources"][0]["origin"]["payload"]
     assert rows["rows"] == [[key, None] for key in "3241"]
     assert (values["truncated"], rows["truncated"]) == (True, False)

@@ -37,9 +37,9 @@ def feed(node, name, *records):
 
 
 def refused(node, sql, token=None):
-    with pytest.raises(Exception) as told:
+    with pytest.raises(Exception) as raised:
         node.sql(sql, token=token)
-    return str(told.value)
+    return str(raised.value)
 
 
 def found(node, words, what="id", most=10):

@@ -237,8 +237,8 @@ def read(tmp_path_factory):
         run = runs[case.name]
         alerts = node.cli("quality", "alerts", "--tenant", "acme", "--run", run["id"])
         letters = f"SELECT detail FROM system.dead_letters WHERE ingestion_run_id = '{run['id']}'"
-        told = alerts.stdout + "\n".join(detail for (detail,) in node.sql(letters))
-        return run, [tuple(str(cell) for cell in row) for row in rows], told
+        messages = alerts.stdout + "\n".join(detail for (detail,) in node.sql(letters))
+        return run, [tuple(str(cell) for cell in row) for row in rows], messages
 
     answer.node = node
     yield answer
@@ -252,10 +252,10 @@ def put(place, files):
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_an_ordinary_file_gives_its_rows(read, case):
-    run, rows, told = read(case)
-    assert rows == case.rows, told
-    assert run["rejected"] == case.rejected, told
-    assert case.says in told
+    run, rows, messages = read(case)
+    assert rows == case.rows, messages
+    assert run["rejected"] == case.rejected, messages
+    assert case.says in messages
 
 
 @pytest.mark.parametrize("name", ["fewer_columns", "complete_exports", "capitals", "no_number"])

@@ -30,7 +30,7 @@ def test_an_event_brings_a_change_before_its_time(acme, sqs):
 
 
 def test_an_event_brings_a_change_that_no_list_shows(acme, sqs):
-    queues, known = (
+    queues, query = (
         client("sqs", sqs),
         "SELECT pc_opportunity_id, aws_stage FROM partner_central_opportunity",
     )
@@ -47,16 +47,16 @@ def test_an_event_brings_a_change_that_no_list_shows(acme, sqs):
         before = stages(source)
         wait_until(
             "the opportunities have AWS's stage",
-            lambda: before.items() <= dict(acme.sql(known)).items(),
+            lambda: before.items() <= dict(acme.sql(query)).items(),
         )
         source.advance(3600, 20, kinds={"aws-side": 1})
         after = stages(source)
-        ours, of_sandbox, *_ = sorted(key for key in after if after[key] != before[key])
+        of_aws, of_sandbox, *_ = sorted(key for key in after if after[key] != before[key])
         acme.cli("run", "start", "--tenant", "acme", "pc", "--mode", "streaming")
 
         def is_read():
             # Again and again: what comes before a reader listens is left to the lists.
-            for catalog, key in (("Sandbox", of_sandbox), ("AWS", "O0000000"), ("AWS", ours)):
+            for catalog, key in (("Sandbox", of_sandbox), ("AWS", "O0000000"), ("AWS", of_aws)):
                 detail = {
                     "schemaVersion": "1",
                     "catalog": catalog,
@@ -68,10 +68,10 @@ def test_an_event_brings_a_change_that_no_list_shows(acme, sqs):
                         {"detail-type": "Opportunity Updated", "detail": detail}
                     ),
                 )
-            return dict(acme.sql(known))[ours] == after[ours]
+            return dict(acme.sql(query))[of_aws] == after[of_aws]
 
         wait_until("what the event names is read", is_read, 60)
-        assert dict(acme.sql(known))[of_sandbox] == before[of_sandbox]
+        assert dict(acme.sql(query))[of_sandbox] == before[of_sandbox]
         assert acme.sql(
             "SELECT count(*) FROM system.dead_letters WHERE source_key = 'O0000000'"
         ) == [(0,)]

@@ -38,8 +38,8 @@ class Shop:
 
     def connect(self, **config):
         config = json.dumps({"url": self.url, "poll_seconds": 0.1, **config})
-        made = ["--name", "shop", "--kind", "postgres", "--config", config]
-        return self.node.cli("connector", "create", *made, check=False)
+        flags = ["--name", "shop", "--kind", "postgres", "--config", config]
+        return self.node.cli("connector", "create", *flags, check=False)
 
     def pin(self, text=PACK):
         (self.node.dir / "shop").mkdir()
@@ -196,9 +196,9 @@ def test_what_cannot_be_followed_is_told(shop):
     node = shop.node
 
     def tested(**config):
-        made = shop.connect(**config)
-        if made.returncode:
-            return made.stderr
+        created = shop.connect(**config)
+        if created.returncode:
+            return created.stderr
         done = node.cli("connector", "test", "shop", check=False)
         shown = node.cli("connector", "show", "shop").stdout
         node.cli("connector", "delete", "shop", "--yes")

@@ -43,18 +43,18 @@ def test_what_is_sent_is_a_row_once(node, tmp_path):
     create = ["--name", "shop", "--kind", "push", "--config", config]
     shown = node.cli("connector", "create", "--tenant", "acme", *create).stdout
     assert "sesame" not in shown + node.cli("connector", "show", "--tenant", "acme", "shop").stdout
-    known = {"Authorization": f"Bearer {node.token}"}
+    authorized = {"Authorization": f"Bearer {node.token}"}
 
     def ids():
         return [row[0] for row in node.sql("SELECT id FROM sale ORDER BY id")]
 
     # It waits in the lake until a run reads it, also through a kill.
-    assert post(node, '{"id": 1}\n{"id": 2}\n', **known) == (
+    assert post(node, '{"id": 1}\n{"id": 2}\n', **authorized) == (
         200,
         {"stored": True, "repeated": False},
     )
     packed = gzip.compress(b'[{"id": 3}, {"id": 4}]')
-    assert post(node, packed, Content_Encoding="gzip", **known)[0] == 200
+    assert post(node, packed, Content_Encoding="gzip", **authorized)[0] == 200
     node.kill()
     node.start()
     assert node.settled(node.run(connector="shop"))["status"] == "succeeded"
@@ -65,19 +65,19 @@ def test_what_is_sent_is_a_row_once(node, tmp_path):
     signature = hmac.new(b"sesame-open", signed, hashlib.sha256).hexdigest()
     once = {"X_Hub_Signature_256": f"sha256={signature}", "Idempotency_Key": "five"}
     assert [post(node, signed, **once)[1]["repeated"] for _ in range(2)] == [False, True]
-    assert post(node, '{"id": 55}', **known, Idempotency_Key="five")[0] == 422
+    assert post(node, '{"id": 55}', **authorized, Idempotency_Key="five")[0] == 422
     node.kill()
     node.start(crash_at="bronze.commit.after")
     node.cli("run", "start", "--tenant", "acme", "shop", "--mode", "streaming", check=False)
     wait_until("the node dies between commit and deletion", lambda: not node.alive(), 60)
     node.start()
     assert post(node, signed, **once)[1]["repeated"], "it was read, and is known"
-    post(node, "no JSON", **known)
-    post(node, '{"id": 6}', **known)
+    post(node, "no JSON", **authorized)
+    post(node, '{"id": 6}', **authorized)
     wait_until("the run goes on", lambda: ids() == [1, 2, 3, 4, 5, 6], 60)
     wait_until("the requests are deleted", lambda: not node.objects("inbox"), 30)
-    assert post(node, '{"id": 55}', **known, Idempotency_Key="five")[0] == 422
-    assert post(node, '{"id": 5}', **known, Idempotency_Key="five")[1]["repeated"]
+    assert post(node, '{"id": 55}', **authorized, Idempotency_Key="five")[0] == 422
+    assert post(node, '{"id": 5}', **authorized, Idempotency_Key="five")[1]["repeated"]
     stored = "SELECT count(*) FROM bronze.push_sales"
     wait_until("all is stored once", lambda: node.sql(stored) == [(7,)], 30)
     (letter,) = node.json("deadletter", "list", "--tenant", "acme")
@@ -103,9 +103,9 @@ def test_nobody_sends_who_may_not(node):
     # Without a token nobody learns what there is.
     nobody = post(node, "{}")
     assert post(node, "{}", "/push/acme/other") == post(node, "{}", "/push/none/x") == nobody
-    own = {"Authorization": f"Bearer {analyst}"}
-    assert post(node, "{}", "/push/initech/any", **own)[0] == 403
-    known = {"Authorization": f"Bearer {node.token}"}
+    as_analyst = {"Authorization": f"Bearer {analyst}"}
+    assert post(node, "{}", "/push/initech/any", **as_analyst)[0] == 403
+    authorized = {"Authorization": f"Bearer {node.token}"}
     large = b"[" + b"1," * (9 << 20) + b"1]"
     for body, encoding, status in [
         (b" \n", "", 400),
@@ -115,16 +115,16 @@ def test_nobody_sends_who_may_not(node):
         (large, "", 413),
         (gzip.compress(large), "gzip", 413),
     ]:
-        assert post(node, body, Content_Encoding=encoding, **known)[0] == status
+        assert post(node, body, Content_Encoding=encoding, **authorized)[0] == status
     assert "0 requests" in node.cli("connector", "test", "--tenant", "acme", "shop").stdout
 
 
 def test_a_sender_is_told_to_wait_while_too_much_is_unread(node):
     node.token = node.tenant("acme")
-    made = ["--name", "shop", "--kind", "push", "--config", '{"stream": "sales"}']
-    node.cli("connector", "create", *made)
-    known = {"Authorization": f"Bearer {node.token}"}
-    assert post(node, '{"id": 1}', **known)[0] == 200
+    flags = ["--name", "shop", "--kind", "push", "--config", '{"stream": "sales"}']
+    node.cli("connector", "create", *flags)
+    authorized = {"Authorization": f"Bearer {node.token}"}
+    assert post(node, '{"id": 1}', **authorized)[0] == 200
     # The lake has a gigabyte of requests, as one file without blocks.
     (waiting,) = [name for name in node.objects() if "inbox" in name]
     with (large := (node.lake / waiting).with_name("large")).open("wb") as file:
@@ -133,7 +133,7 @@ def test_a_sender_is_told_to_wait_while_too_much_is_unread(node):
     def refusal():
         address = f"http://{node.addresses()['admin']}/push/acme/shop"
         try:
-            urllib.request.urlopen(urllib.request.Request(address, b'{"id": 2}', known)).close()
+            urllib.request.urlopen(urllib.request.Request(address, b'{"id": 2}', authorized)).close()
         except urllib.error.HTTPError as e:
             return e.code, e.headers["Retry-After"]
 

@@ -93,8 +93,8 @@ def test_wrong_searches_say_how_they_are_written(notes):
         ("SELECT * FROM search('note_text', title) , silver.note", "constants"),
         ("SELECT * FROM similar('note_text', 'nobody')", "no row"),
     ]:
-        told = refused(notes, sql)
-        assert why in told, (sql, told)
+        message = refused(notes, sql)
+        assert why in message, (sql, message)
     other = notes.tenant("other")
     assert "no indexes are available" in refused(
         notes, "SELECT * FROM search('note_text', 'lake')", token=other
@@ -238,8 +238,8 @@ def test_the_graph_leads_from_one_opportunity_to_others(node):
     lines = "".join(json.dumps(r) + "\n" for r in records)
     (node.source / "1.ndjson").write_text(lines)
     node.settled(node.run())
-    made = "SELECT count(*) FROM information_schema.tables WHERE table_schema = 'platinum'"
-    wait_until("the graph and the index are made", lambda: node.sql(made)[0][0] >= 3, 60)
+    table_count = "SELECT count(*) FROM information_schema.tables WHERE table_schema = 'platinum'"
+    wait_until("the graph and the index are made", lambda: node.sql(table_count)[0][0] >= 3, 60)
     near = wait_until("all are in it", lambda: sorted(node.sql(NEAR)), 30)
     # O3 shares the solution with O1, O2 its customer too.
     assert near == [("opportunity:O1",), ("opportunity:O2",), ("opportunity:O3",)]
@@ -267,10 +267,10 @@ def test_features_hold_nothing_that_was_not_known_then(node, tmp_path):
             "the features follow",
             lambda at=at: is_built(node) and node.sql("SELECT count(*) FROM kinds") == [(at,)],
         )
-    known = """SELECT id, kind FROM platinum.kinds
+    known_at = """SELECT id, kind FROM platinum.kinds
         WHERE known_from <= '{0}' AND (known_to > '{0}' OR known_to IS NULL)"""
-    found = [node.sql(known.format(at)) for at in ["2020-01-01", *instants]]
-    assert found == [[], [("a", "draft")], [("a", "final")]]
+    answers = [node.sql(known_at.format(at)) for at in ["2020-01-01", *instants]]
+    assert answers == [[], [("a", "draft")], [("a", "final")]]
 
 
 def test_segments_of_many_commits_become_few(notes):
@@ -357,10 +357,10 @@ def test_a_training_set_has_nothing_that_was_not_known_then(notes):
     then = notes.sql("SELECT now()")[0][0].isoformat()
     gone = {"id": "gone", "at": 2, "op": "delete"}
     feed(notes, "2.ndjson", {**deal, "at": 2, "outcome": "won"}, gone)
-    known = """SELECT id, outcome FROM note__history
+    known_at = """SELECT id, outcome FROM note__history
         WHERE known_from <= '{0}' AND (known_to > '{0}' OR known_to IS NULL) ORDER BY id"""
-    assert notes.sql(known.format(then)) == [("a", "open"), ("gone", "open")]
-    assert notes.sql(known.format("2100-01-01")) == [("a", "won")]
+    assert notes.sql(known_at.format(then)) == [("a", "open"), ("gone", "open")]
+    assert notes.sql(known_at.format("2100-01-01")) == [("a", "won")]
     joined = """SELECT h.outcome, n.outcome FROM silver.note__history AS h JOIN note AS n USING (id)
         WHERE h.known_to IS NOT NULL"""
     assert notes.sql(joined) == [("open", "won")]
@@ -383,5 +383,5 @@ def test_documents_of_a_bucket_are_searched_with_a_passport(node):
         cursor.execute(ask)
         cursor.fetchall()
         cursor.execute("SELECT * FROM system.passport")
-        told = str(cursor.fetchall())
-    assert "platinum" in told and "document_text" in told and "silver" in told, told
+        listing = str(cursor.fetchall())
+    assert "platinum" in listing and "document_text" in listing and "silver" in listing, listing

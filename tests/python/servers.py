@@ -57,8 +57,8 @@ def served(command, port, host="127.0.0.1", **how):
 def kinesalite():
     (port,) = free_ports(1)
     module = ROOT / ".node" / "node_modules" / "kinesalite"
-    made = f"require('{module}')({{createStreamMs: 50, updateStreamMs: 50, shardLimit: 100}})"
-    return served(["node", "-e", f"{made}.listen({port}, '127.0.0.1')"], port)
+    server_code = f"require('{module}')({{createStreamMs: 50, updateStreamMs: 50, shardLimit: 100}})"
+    return served(["node", "-e", f"{server_code}.listen({port}, '127.0.0.1')"], port)
 
 
 @contextlib.contextmanager
@@ -78,15 +78,15 @@ def opensearch():
     owner = {"user": "nobody", "group": "nogroup"} if os.getuid() == 0 else {}
     with tempfile.TemporaryDirectory(prefix="lakewright-os-") as directory:
         # It writes below its home, so it gets one of its own.
-        own = pathlib.Path(directory)
+        private_home = pathlib.Path(directory)
         for part in home.iterdir():
             if part.name in ("bin", "config"):
-                shutil.copytree(part, own / part.name)
+                shutil.copytree(part, private_home / part.name)
             elif part.name != "logs":
-                (own / part.name).symlink_to(part)
+                (private_home / part.name).symlink_to(part)
         for name in ("logs", "plugins"):
-            (own / name).mkdir()
-        for path in [own, own / "logs", own / "config"] if owner else []:
+            (private_home / name).mkdir()
+        for path in [private_home, private_home / "logs", private_home / "config"] if owner else []:
             shutil.chown(path, **owner)
         settings = {
             "discovery.type": "single-node",
@@ -101,7 +101,7 @@ def opensearch():
             "OPENSEARCH_JAVA_OPTS": "-Xms256m -Xmx256m -XX:TieredStopAtLevel=1",
             "OPENSEARCH_TMPDIR": directory,
         }
-        command = [own / "bin" / "opensearch", *(f"-E{k}={v}" for k, v in settings.items())]
+        command = [private_home / "bin" / "opensearch", *(f"-E{k}={v}" for k, v in settings.items())]
         with served(command, port, env=env, cwd=directory, **owner) as address:
             yield address
 

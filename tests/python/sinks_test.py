@@ -35,8 +35,8 @@ class PgVector:
     def rows(self):
         if self.database.execute("SELECT to_regclass('note_text')").fetchone() == (None,):
             return []
-        found = self.database.execute("SELECT source_key, text, embedding::text FROM note_text")
-        return [(key, text, json.loads(vector)) for key, text, vector in found]
+        stored = self.database.execute("SELECT source_key, text, embedding::text FROM note_text")
+        return [(key, text, json.loads(vector)) for key, text, vector in stored]
 
     def add_foreign(self):
         self.database.execute("INSERT INTO note_text VALUES ('x', '', 'x', 'x', '[1,0,0,0]')")
@@ -63,8 +63,8 @@ class OpenSearch:
 
     def rows(self):
         self.call("POST", "/_refresh")
-        found = (hit["_source"] for hit in self.call("GET", "/_search?size=5000")["hits"]["hits"])
-        return [(row["source_key"], row["text"], row["embedding"]) for row in found]
+        documents = (hit["_source"] for hit in self.call("GET", "/_search?size=5000")["hits"]["hits"])
+        return [(row["source_key"], row["text"], row["embedding"]) for row in documents]
 
     def add_foreign(self):
         row = {"id": "x", "source_key": "x", "text": "x", "embedding": [1, 0, 0, 0]}
@@ -83,8 +83,8 @@ class PineconeIndex:
         self.url = self.server.address
 
     def rows(self):
-        found = list(self.server.namespaces.get("note_text", {}).values())
-        return [(r["metadata"]["source_key"], r["metadata"]["text"], r["values"]) for r in found]
+        records = list(self.server.namespaces.get("note_text", {}).values())
+        return [(r["metadata"]["source_key"], r["metadata"]["text"], r["values"]) for r in records]
 
     def add_foreign(self):
         row = {"id": "x", "values": [1, 0, 0, 0], "metadata": {"source_key": "x", "text": "x"}}
@@ -139,8 +139,8 @@ def test_stores_follow_an_index_through_refusals_and_kills(node, stores):
     # More than a page of each store's list.
     feed(node, "1.ndjson", *map(note, range(1_100)))
     for store in stores:
-        made = create(node, store)
-        assert made.returncode == 0, made.stderr
+        created = create(node, store)
+        assert created.returncode == 0, created.stderr
     follow(1_100)
     foreign = [("x", "x", [1, 0, 0, 0])]
     for store in stores:

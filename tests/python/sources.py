@@ -238,8 +238,8 @@ class Kinesis(Source):
 
     def open_shards(self):
         def active():
-            told = self.streams.describe_stream(**self.named)["StreamDescription"]
-            return told["StreamStatus"] == "ACTIVE" and told["Shards"]
+            description = self.streams.describe_stream(**self.named)["StreamDescription"]
+            return description["StreamStatus"] == "ACTIVE" and description["Shards"]
 
         shards = wait_until("the stream is active", active)
         return [
@@ -253,11 +253,11 @@ class Kinesis(Source):
 
     def reshard(self):
         """Splits its one shard, or merges its two."""
-        one, *other = self.open_shards()
+        first, *other = self.open_shards()
         if other:
-            self.streams.merge_shards(**self.named, ShardToMerge=one, AdjacentShardToMerge=other[0])
+            self.streams.merge_shards(**self.named, ShardToMerge=first, AdjacentShardToMerge=other[0])
         else:
-            self.streams.split_shard(**self.named, ShardToSplit=one, NewStartingHashKey=str(2**127))
+            self.streams.split_shard(**self.named, ShardToSplit=first, NewStartingHashKey=str(2**127))
         self.open_shards()
 
     def away(self):
@@ -277,8 +277,8 @@ class Singer(Source):
         self.log = self.node.dir / f"{self.name}.log"
         self.log.touch()
         self.wrong = {"config": {"log": str(self.log), "key": "another-key"}}
-        told = {"log": str(self.log), "key": "sesame-open"}
-        return {"tap": "tap-lines", "config": told, "poll_seconds": 1}
+        tap_config = {"log": str(self.log), "key": "sesame-open"}
+        return {"tap": "tap-lines", "config": tap_config, "poll_seconds": 1}
 
     def send(self, records):
         with self.log.open("a") as log:

@@ -54,8 +54,8 @@ def test_events_of_a_queue_are_deleted_once_they_are_stored(node, tmp_path, sqs)
 
     def left():
         names = ["ApproximateNumberOfMessages", "ApproximateNumberOfMessagesNotVisible"]
-        told = queues.get_queue_attributes(QueueUrl=url, AttributeNames=names)["Attributes"]
-        return sum(int(n) for n in told.values())
+        attributes = queues.get_queue_attributes(QueueUrl=url, AttributeNames=names)["Attributes"]
+        return sum(int(n) for n in attributes.values())
 
     def probe():
         queues.send_message(QueueUrl=url, MessageBody="{}")
@@ -142,16 +142,16 @@ def test_a_stream_is_read_once_through_kills_splits_and_merges(tmp_path, kinesis
 
 
 def status(streams):
-    told = streams.describe_stream_summary(StreamName="Events")["StreamDescriptionSummary"]
-    return told["StreamStatus"]
+    summary = streams.describe_stream_summary(StreamName="Events")["StreamDescriptionSummary"]
+    return summary["StreamStatus"]
 
 
 def test_records_are_pushed_to_a_consumer_of_enhanced_fan_out(node, tmp_path, ministack):
     streams = client("kinesis", ministack)
     streams.create_stream(StreamName="Events", ShardCount=2)
     about = streams.describe_stream_summary(StreamName="Events")["StreamDescriptionSummary"]
-    made = streams.register_stream_consumer(StreamARN=about["StreamARN"], ConsumerName="lake")
-    consumer = made["Consumer"]["ConsumerARN"]
+    registered = streams.register_stream_consumer(StreamARN=about["StreamARN"], ConsumerName="lake")
+    consumer = registered["Consumer"]["ConsumerARN"]
 
     def put(ns):
         data = [json.dumps({"id": str(n), "detail": {"n": n}}) for n in ns]

@@ -121,9 +121,9 @@ def test_an_inferred_pack_has_the_key_that_the_tap_names(tmp_path, key, rows):
     config = {"path": str(tmp_path / "lines.jsonl"), "stream_name": "lines", "primary_keys": key}
     with Node(tmp_path, settings=[f"sources.taps={JSONL}"]) as node:
         assert created(node, "tap-jsonl", config).returncode == 0
-        found = node.cli("pack", "infer", "--connector", "crm", as_json=False)
-        assert "unique key" not in found.stderr
-        pinned(node, tmp_path / "crm", found.stdout)
+        inferred = node.cli("pack", "infer", "--connector", "crm", as_json=False)
+        assert "unique key" not in inferred.stderr
+        pinned(node, tmp_path / "crm", inferred.stdout)
         assert node.settled(node.run(connector="crm"))["status"] == "succeeded"
         assert node.sql("SELECT count(*), max(line_id) FROM lines") == [(rows, 26)]
 
@@ -135,8 +135,8 @@ def test_a_key_that_is_a_guess_is_told(tmp_path):
     tap.chmod(0o755)
     with Node(tmp_path, settings=[f"sources.taps={tap}"]) as node:
         assert created(node, "tap-numbers", {"log": str(tmp_path / "begun")}).returncode == 0
-        told = node.cli("pack", "infer", "--connector", "crm", as_json=False).stderr
-        assert "for numbers: every record becomes a row" in told
+        warnings = node.cli("pack", "infer", "--connector", "crm", as_json=False).stderr
+        assert "for numbers: every record becomes a row" in warnings
 
 
 def test_a_tap_goes_on_where_the_last_commit_was(tmp_path):
@@ -147,8 +147,8 @@ def test_a_tap_goes_on_where_the_last_commit_was(tmp_path):
         log = tmp_path / "begun"
         assert created(node, "tap-numbers", {"log": str(log)}).returncode == 0
         # The tap says that prices may have decimals, though none has.
-        found = node.cli("pack", "infer", "--tenant", "acme", "--connector", "crm", as_json=False)
-        assert "from: '$.price', type: 'decimal(38,6)'" in found.stdout, found.stdout
+        inferred = node.cli("pack", "infer", "--tenant", "acme", "--connector", "crm", as_json=False)
+        assert "from: '$.price', type: 'decimal(38,6)'" in inferred.stdout, inferred.stdout
         pinned(node, tmp_path / "numbers", PACK)
         node.kill()
         node.start(crash_at="bronze.commit.after:3")
@@ -188,8 +188,8 @@ def test_a_database_is_tables_that_follow_it(tmp_path, database):
             config = {"host": "127.0.0.1", "port": database.port, "user": "postgres"}
             config |= {"password": "none", "database": url.split("/")[-1]}
             config |= {"filter_schemas": ["public"]}
-            made = created(node, "tap-postgres", config)
-            assert made.returncode == 0, made.stderr
+            creation = created(node, "tap-postgres", config)
+            assert creation.returncode == 0, creation.stderr
             infer = ["pack", "infer", "--tenant", "acme", "--connector", "crm"]
             pinned(node, tmp_path / "crm", node.cli(*infer, as_json=False).stdout)
             assert node.settled(node.run(connector="crm"))["status"] == "succeeded"
@@ -222,10 +222,10 @@ def test_a_version_that_a_tap_activates_is_the_whole_table(tmp_path):
 
     def after(version, ids, activates=True):
         about = {"stream": "numbers", "version": version}
-        said = [{"type": "RECORD", "record": {"id": i}, **about} for i in ids]
-        said += [{"type": "ACTIVATE_VERSION", **about}] * activates
-        said.append({"type": "STATE", "value": version})
-        tap.with_suffix(".out").write_text("".join(json.dumps(m) + "\n" for m in said))
+        messages = [{"type": "RECORD", "record": {"id": i}, **about} for i in ids]
+        messages += [{"type": "ACTIVATE_VERSION", **about}] * activates
+        messages.append({"type": "STATE", "value": version})
+        tap.with_suffix(".out").write_text("".join(json.dumps(m) + "\n" for m in messages))
         assert node.settled(node.run(connector="crm"))["status"] == "succeeded"
         return [row[0] for row in node.sql("SELECT id FROM number ORDER BY id")]
 
@@ -254,11 +254,11 @@ class Tickets(Server):
 
     def answer(self, path, asked, body, headers):
         self.since.append(since := asked.get("since", ""))
-        found = [ticket for ticket in self.tickets.values() if ticket["updated"] >= since]
-        found.sort(key=lambda ticket: ticket["updated"])
+        matching = [ticket for ticket in self.tickets.values() if ticket["updated"] >= since]
+        matching.sort(key=lambda ticket: ticket["updated"])
         page = int(asked.get("page", 1))
-        following = {"next_page": page + 1} if 2 * page < len(found) else {}
-        return {"tickets": found[2 * page - 2 : 2 * page], **following}
+        following = {"next_page": page + 1} if 2 * page < len(matching) else {}
+        return {"tickets": matching[2 * page - 2 : 2 * page], **following}
 
 
 def test_floats_and_a_key_that_a_tap_tells_only_as_it_reads(tmp_path):
@@ -361,15 +361,15 @@ def test_a_tap_is_held_to_its_limits(tmp_path, deed, limit, told):
 
 
 def test_a_silent_tap_and_its_child_end_with_a_node_that_is_killed(tmp_path):
-    tap, told = tmp_path / "tap-numbers", tmp_path / "processes"
-    tap.write_text(COUNTING.replace("def read(", FORKING.format(told=told) + "def read("))
+    tap, pid_file = tmp_path / "tap-numbers", tmp_path / "processes"
+    tap.write_text(COUNTING.replace("def read(", FORKING.format(told=pid_file) + "def read("))
     tap.chmod(0o755)
     with Node(tmp_path, settings=[f"sources.taps={tap}"]) as node:
         assert created(node, "tap-numbers", {}).returncode == 0
         pinned(node, tmp_path / "numbers", PACK)
         node.run(connector="crm")
-        wait_until("both run", lambda: told.exists() and len(told.read_text().split()) == 2)
-        processes = [os.pidfd_open(int(pid)) for pid in told.read_text().split()]
+        wait_until("both run", lambda: pid_file.exists() and len(pid_file.read_text().split()) == 2)
+        processes = [os.pidfd_open(int(pid)) for pid in pid_file.read_text().split()]
         assert not select.select(processes, [], [], 0)[0]
     left = [process for process in processes if not select.select([process], [], [], 10)[0]]
     for process in left:

@@ -258,7 +258,7 @@ class Scheduler(LoadFileScheduling):
 
 def matching(patterns: Iterable[str], tests: set[str], is_complete: bool) -> set[str]:
     """Returns the test IDs that match any of the patterns. `is_complete` describes `tests`."""
-    found: set[str] = set()
+    selected: set[str] = set()
     for pattern in patterns:
         suite, _, prefix = pattern.partition("::")
         start = re.escape(f"{suite}_test.py::test_{prefix}").replace(r"\*", ".*")
@@ -268,8 +268,8 @@ def matching(patterns: Iterable[str], tests: set[str], is_complete: bool) -> set
                 f"the pattern {pattern!r} of tiers.py or single_node.py matches no test; "
                 "update it, or add --some-files to run only some files"
             )
-        found |= matches
-    return found
+        selected |= matches
+    return selected
 
 
 def long_tier(tests: set[str], is_complete: bool) -> set[str]:

@@ -48,12 +48,12 @@ class Handler(BaseHTTPRequestHandler):
         with self.server.lock:
             self.server.calls.append((self.command, parts.path))
             try:
-                told = self.server.answer(
+                reply = self.server.answer(
                     parts.path, dict(parse_qsl(parts.query)), body, self.headers
                 )
             except Refused as refused:
-                status, told = refused.status, refused.body
-        text, headers = told if isinstance(told, tuple) else (json.dumps(told), {})
+                status, reply = refused.status, refused.body
+        text, headers = reply if isinstance(reply, tuple) else (json.dumps(reply), {})
         self.send_response(status)
         for name, value in {**headers, "content-length": str(len(text.encode()))}.items():
             self.send_header(name, value)

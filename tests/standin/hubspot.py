@@ -75,8 +75,8 @@ class HubSpot(Server):
     def shown(self, kind, key, properties):
         record = self.objects[kind][key]
         chosen = {name: record["properties"].get(name) for name in properties}
-        told = {name: value for name, value in record.items() if name not in ("to", "properties")}
-        return {"id": key, "properties": chosen, **told}
+        metadata = {name: value for name, value in record.items() if name not in ("to", "properties")}
+        return {"id": key, "properties": chosen, **metadata}
 
     def answer(self, path, asked, body, headers):
         if headers["authorization"] != f"Bearer {TOKEN}":
@@ -93,10 +93,10 @@ class HubSpot(Server):
                 "timeZone": "Europe/Berlin",
                 "companyCurrency": self.currency,
             }
-        told = json.loads(body) if body else {}
+        request = json.loads(body) if body else {}
         month = "2026-03" if self.version == "v3" else self.version
-        if found := re.fullmatch(rf"/crm/associations/{month}/(\w+)/(\w+)/batch/read", path):
-            return self.associations(*found.groups(), told)
+        if match := re.fullmatch(rf"/crm/associations/{month}/(\w+)/(\w+)/batch/read", path):
+            return self.associations(*match.groups(), request)
         names = "(objects|properties|pipelines|owners)"
         apis = f"v3/{names}" if self.version == "v3" else f"{names}/{month}"
         api, kind = re.fullmatch(rf"/crm/{apis}(?:/(\w+)(?:/.+)?)?", path).groups()
@@ -116,14 +116,14 @@ class HubSpot(Server):
             names |= self.declared
             return {"results": [{"name": name, "type": "string"} for name in sorted(names)]}
         if path.endswith("/search"):
-            return self.search(kind, told)
+            return self.search(kind, request)
         if path.endswith("/batch/read"):
-            assert len(told["inputs"]) <= 100
-            keys = [entry["id"] for entry in told["inputs"]]
+            assert len(request["inputs"]) <= 100
+            keys = [entry["id"] for entry in request["inputs"]]
             live = [
                 k for k in keys if k in self.objects[kind] and not self.objects[kind][k]["archived"]
             ]
-            return {"results": [self.shown(kind, key, told["properties"]) for key in live]}
+            return {"results": [self.shown(kind, key, request["properties"]) for key in live]}
         return self.list(kind, asked)
 
     def list(self, kind, asked):
@@ -157,8 +157,8 @@ class HubSpot(Server):
 
         order = told["sorts"][0]["propertyName"]
         keys = sorted(filter(fits, self.objects[kind]), key=lambda key: value(key, order))
-        found = [self.shown(kind, key, told["properties"]) for key in keys[: told["limit"]]]
-        return {"total": len(keys), "results": found}
+        records = [self.shown(kind, key, told["properties"]) for key in keys[: told["limit"]]]
+        return {"total": len(keys), "results": records}
 
     def associations(self, kind, other, told):
         results = []

@@ -137,7 +137,7 @@ class Marketplace(ThreadingHTTPServer):
         """The body of an answer; a token is the place in the list."""
         at = int(asked.get("NextToken") or asked.get("nextToken") or 0)
         if operation == "ListEntities":
-            found = [
+            matching = [
                 {
                     "EntityId": key,
                     "EntityType": e["kind"],
@@ -148,8 +148,8 @@ class Marketplace(ThreadingHTTPServer):
                 for key, e in list(self.entities.items())
                 if e["kind"] == asked["EntityType"]
             ]
-            found.sort(key=lambda e: e["LastModifiedDate"], reverse=True)
-            return page("EntitySummaryList", "NextToken", found, at)
+            matching.sort(key=lambda e: e["LastModifiedDate"], reverse=True)
+            return page("EntitySummaryList", "NextToken", matching, at)
         if operation == "DescribeEntity":
             key = asked["EntityId"]
             entity = self.entities[key]
@@ -164,27 +164,27 @@ class Marketplace(ThreadingHTTPServer):
             filters = {f["name"]: f["values"] for f in asked["filters"]}
             (kind,) = filters.pop("AgreementType")
             assert filters == {"PartyType": ["Proposer"]}
-            found = sorted(
+            matching = sorted(
                 self.agreements.values(), key=lambda a: a["lastUpdateTime"], reverse=True
             )
-            found = [a for a in found if a.get("agreementType", "PurchaseAgreement") == kind]
-            found = [{k: v for k, v in a.items() if k != "estimatedCharges"} for a in found]
-            return page("agreementViewSummaries", "nextToken", found, at)
+            matching = [a for a in matching if a.get("agreementType", "PurchaseAgreement") == kind]
+            matching = [{k: v for k, v in a.items() if k != "estimatedCharges"} for a in matching]
+            return page("agreementViewSummaries", "nextToken", matching, at)
         if operation == "GetAgreementTerms":
             return page("acceptedTerms", "nextToken", self.terms.get(asked["agreementId"], []), at)
         if operation == "ListAgreementInvoiceLineItems":
             after = asked.get("afterIssuedTime")
-            found = self.invoices.get(asked["agreementId"], [])
-            found = [i for i in found if not after or i["issuedTime"] > after]
-            return page("agreementInvoiceLineItemGroupSummaries", "nextToken", found, at)
+            matching = self.invoices.get(asked["agreementId"], [])
+            matching = [i for i in matching if not after or i["issuedTime"] > after]
+            return page("agreementInvoiceLineItemGroupSummaries", "nextToken", matching, at)
         if operation == "DescribeAgreement":
             return {
                 k: v
                 for k, v in self.agreements[asked["agreementId"]].items()
                 if k != "lastUpdateTime"
             }
-        found = [e for e in self.entitlements if e["ProductCode"] == asked["ProductCode"]]
-        return page("Entitlements", "NextToken", found, at)
+        matching = [e for e in self.entitlements if e["ProductCode"] == asked["ProductCode"]]
+        return page("Entitlements", "NextToken", matching, at)
 
 
 def page(member, token, found, at):
@@ -231,19 +231,19 @@ class Handler(BaseHTTPRequestHandler):
         if operation == "SearchAgreements":
             key = next(f["values"][0] for f in asked["filters"] if f["name"] == "AgreementType")
         if f"Credential={shop.credential}" not in self.headers["authorization"]:
-            status, told = 403, {"__type": "UnrecognizedClientException", "message": "No such key"}
+            status, payload = 403, {"__type": "UnrecognizedClientException", "message": "No such key"}
         elif shop.throttled > 0:
             shop.throttled -= 1
-            status, told = 429, {"__type": "ThrottlingException", "message": "Rate exceeded"}
+            status, payload = 429, {"__type": "ThrottlingException", "message": "Rate exceeded"}
         elif code := shop.refused.get(key) or shop.refused.get(operation):
-            status, told = 400, {"__type": code, "message": "refused"}
-            told |= {"reason": shop.reason} if shop.reason else {}
+            status, payload = 400, {"__type": code, "message": "refused"}
+            payload |= {"reason": shop.reason} if shop.reason else {}
         elif faults:
-            status, told = 400, {"__type": "ValidationException", "message": str(faults)}
+            status, payload = 400, {"__type": "ValidationException", "message": str(faults)}
         else:
             shop.calls.append((operation, key))
-            status, told = 200, shop.answer(operation, asked)
-        content = write(told)
+            status, payload = 200, shop.answer(operation, asked)
+        content = write(payload)
         content = content.encode() if isinstance(content, str) else content
         self.send_response(status)
         kind = "application/json" if service == "marketplace-catalog" else "application/cbor"
@@ -255,7 +255,7 @@ class Handler(BaseHTTPRequestHandler):
         if kind == "application/cbor":
             headers["smithy-protocol"] = "rpc-v2-cbor"
         if status != 200:
-            headers["x-amzn-errortype"] = told["__type"]
+            headers["x-amzn-errortype"] = payload["__type"]
         for name, value in headers.items():
             self.send_header(name, value)
         self.end_headers()
@@ -267,19 +267,19 @@ class Handler(BaseHTTPRequestHandler):
 
 def shop():
     """A seller with two products, some offers, agreements and entitlements."""
-    it = Marketplace()
-    it.product("prod-1", "Backup for lakes", "2026-01-01T00:00:00Z")
-    it.product("prod-2", "Claims", "2026-01-02T00:00:00Z", "code-2", "AmiProduct")
+    marketplace = Marketplace()
+    marketplace.product("prod-1", "Backup for lakes", "2026-01-01T00:00:00Z")
+    marketplace.product("prod-2", "Claims", "2026-01-02T00:00:00Z", "code-2", "AmiProduct")
     for number in range(3, 9):
-        it.product(
+        marketplace.product(
             f"prod-{number}", f"Tool {number}", f"2025-12-0{number}T00:00:00Z", f"code-{number}"
         )
-    it.offer("offer-1", "prod-1", ["LegalTerm", "UsageBasedPricingTerm"], "2026-01-03T00:00:00Z")
-    it.offer(
+    marketplace.offer("offer-1", "prod-1", ["LegalTerm", "UsageBasedPricingTerm"], "2026-01-03T00:00:00Z")
+    marketplace.offer(
         "offer-2", "prod-1", ["FixedUpfrontPricingTerm"], "2026-01-04T00:00:00Z", ["012345678901"]
     )
-    it.agreement("agmt-1", "prod-1", "2026-02-01T00:00:00Z")
-    it.agreement("agmt-2", "prod-2", "2026-02-02T00:00:00Z", "EXPIRED", "0")
-    it.entitle("012345678901", "seats", 25)
-    it.entitle("012345678901", "regions", 3)
-    return it
+    marketplace.agreement("agmt-1", "prod-1", "2026-02-01T00:00:00Z")
+    marketplace.agreement("agmt-2", "prod-2", "2026-02-02T00:00:00Z", "EXPIRED", "0")
+    marketplace.entitle("012345678901", "seats", 25)
+    marketplace.entitle("012345678901", "regions", 3)
+    return marketplace

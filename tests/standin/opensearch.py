@@ -39,16 +39,16 @@ class Domain(ThreadingHTTPServer):
 class Handler(BaseHTTPRequestHandler):
     def is_signed(self, body: bytes) -> bool:
         header = self.headers["authorization"] or ""
-        found = re.search(r"SignedHeaders=([^,]+), Signature=(\w+)", header)
-        if not found:
+        match = re.search(r"SignedHeaders=([^,]+), Signature=(\w+)", header)
+        if not match:
             return False
-        headers = {name: self.headers[name] for name in found[1].split(";")}
+        headers = {name: self.headers[name] for name in match[1].split(";")}
         request = AWSRequest(self.command, self.server.url + self.path, headers, body)
         request.context["timestamp"] = self.headers["x-amz-date"]
         region, *keys = AWS_SETTINGS.values()
         auth = SigV4Auth(Credentials(*keys), "es", region)
         text = auth.string_to_sign(request, auth.canonical_request(request))
-        return auth.signature(text, request) == found[2]
+        return auth.signature(text, request) == match[2]
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["content-length"] or 0))

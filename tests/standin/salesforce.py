@@ -110,8 +110,8 @@ class Salesforce(Server):
             from cryptography.hazmat.primitives.asymmetric import padding
 
             head, claims, signature = asked["assertion"].split(".")
-            told = f"{head}.{claims}".encode()
-            self.key.verify(decode(signature), told, padding.PKCS1v15(), hashes.SHA256())
+            signed = f"{head}.{claims}".encode()
+            self.key.verify(decode(signature), signed, padding.PKCS1v15(), hashes.SHA256())
             assert json.loads(decode(claims))["aud"] == "https://login.salesforce.com"
         else:
             raise Refused(400, {"error": "invalid_grant", "error_description": "expired"})
@@ -168,9 +168,9 @@ class Salesforce(Server):
             message = "Entity is not supported by the Bulk API."
             raise Refused(400, [{"errorCode": "INVALIDENTITY", "message": message}])
         if call == "jobs/query":
-            told = json.loads(body)
+            request = json.loads(body)
             key = f"750{len(self.jobs):015}"
-            _, rows = self.run(told["query"], told["operation"] == "queryAll")
+            _, rows = self.run(request["query"], request["operation"] == "queryAll")
             self.jobs[key] = {"rows": rows, "looks": 0}
             return {"id": key, "state": "UploadComplete"}
         key, _, results = call.removeprefix("jobs/query/").partition("/")
@@ -188,7 +188,7 @@ class Salesforce(Server):
             write.writerow(job["rows"][0])
         for row in job["rows"][begin:end]:
             booleans = (name for name in row if TYPES.get(name) == "boolean")
-            told = {name: str(bool(row[name])).lower() for name in booleans}
-            write.writerow(["" if value is None else value for value in (row | told).values()])
+            spelled = {name: str(bool(row[name])).lower() for name in booleans}
+            write.writerow(["" if value is None else value for value in (row | spelled).values()])
         following = str(end) if end < len(job["rows"]) else "null"
         return text.getvalue(), {"sforce-locator": following, "content-type": "text/csv"}

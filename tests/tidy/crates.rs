@@ -69,18 +69,18 @@ fn crates_depend_downwards_only() {
     assert_eq!(members, BTreeSet::from(LAYERS), "LAYERS must list every workspace member");
 
     let manifests = LAYERS.map(manifest);
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (i, lower) in manifests.iter().enumerate() {
         for upper in &manifests[i + 1..] {
             let name = upper["package"]["name"].as_str().unwrap();
             for section in ["dependencies", "dev-dependencies", "build-dependencies"] {
                 if lower.get(section).and_then(|s| s.get(name)).is_some() {
-                    found.push(format!("{} depends on {name}", LAYERS[i]));
+                    faults.push(format!("{} depends on {name}", LAYERS[i]));
                 }
             }
         }
     }
-    assert_none("a crate may depend only on lower layers", found);
+    assert_none("a crate may depend only on lower layers", faults);
 }
 
 #[test]
@@ -103,15 +103,15 @@ fn has_doctest(text: &str) -> bool {
 fn a_target_is_tested_exactly_if_it_has_tests() {
     let has_test = |text: &str| text.contains("#[test]") || text.contains("#[tokio::test");
     let sources = tracked(&[".rs"]);
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for folder in LAYERS.into_iter().filter(|folder| !folder.starts_with("tests")) {
         let manifest = manifest(folder);
-        let own = sources.iter().filter(|(path, _)| path.starts_with(&format!("{folder}/src/")));
+        let crate_sources = sources.iter().filter(|(path, _)| path.starts_with(&format!("{folder}/src/")));
         let (main, library): (Vec<_>, Vec<_>) =
-            own.partition(|(path, _)| path.ends_with("/src/main.rs"));
+            crate_sources.partition(|(path, _)| path.ends_with("/src/main.rs"));
         let mut check = |target: Option<&toml::Value>, key: &str, is_needed: bool| {
             if target.and_then(|t| t.get(key)?.as_bool()).unwrap_or(true) != is_needed {
-                found.push(format!("{folder}/Cargo.toml needs `{key} = {is_needed}`"));
+                faults.push(format!("{folder}/Cargo.toml needs `{key} = {is_needed}`"));
             }
         };
         check(manifest.get("lib"), "test", library.iter().any(|(_, text)| has_test(text)));
@@ -120,7 +120,7 @@ fn a_target_is_tested_exactly_if_it_has_tests() {
             check(manifest.get("bin").and_then(|all| all.get(0)), "test", has_test(text));
         }
     }
-    assert_none("test targets must match the tests in the source", found);
+    assert_none("test targets must match the tests in the source", faults);
 }
 
 /// Below level 2, a crate calls the generic instances that its dependencies have compiled.
@@ -129,15 +129,15 @@ fn hot_crates_reuse_no_unoptimised_code_in_a_release() {
     let workspace = manifest(".");
     let packages = workspace["profile"]["release"]["package"].as_table().unwrap();
     let level = |name: &str| packages.get(name)?.get("opt-level").map(ToString::to_string);
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for hot in ["datafusion", "datafusion-distributed", "lance"] {
         let used = dependencies(hot, "normal").into_iter();
-        found.extend(used.filter(|name| level(name).as_deref() == Some("0")));
+        faults.extend(used.filter(|name| level(name).as_deref() == Some("0")));
     }
     let servers = ["node", "server", "raft", "flight", "query", "actors"];
     let servers = servers.iter().map(|name| format!("lakewright-{name}"));
-    found.extend(servers.filter(|name| level(name).is_some()));
-    assert_none("these crates need a higher opt-level in the release profile", found);
+    faults.extend(servers.filter(|name| level(name).is_some()));
+    assert_none("these crates need a higher opt-level in the release profile", faults);
 }
 
 #[test]
@@ -151,13 +151,13 @@ fn heavy_dependencies_stay_in_their_crates() {
         ("lakewright-marts", "normal", &["lakewright-sinks"]),
         ("lakewright-server", "normal", &["lakewright-marts", "lakewright-erasure"]),
     ];
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (package, kinds, forbidden) in rules {
         let used = dependencies(package, kinds);
         assert!(used.contains("lakewright-proto"), "unexpected output of cargo tree: {used:?}");
         for name in used.iter().filter(|name| forbidden.iter().any(|f| name.starts_with(f))) {
-            found.push(format!("{package} depends on {name}"));
+            faults.push(format!("{package} depends on {name}"));
         }
     }
-    assert_none("these dependencies slow down the edit-test loop", found);
+    assert_none("these dependencies slow down the edit-test loop", faults);
 }

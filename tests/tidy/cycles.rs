@@ -64,14 +64,14 @@ type Imports = BTreeMap<File, BTreeSet<File>>;
 
 fn imports() -> Imports {
     let modules = modules();
-    let known: BTreeSet<(&str, &[String])> =
+    let module_paths: BTreeSet<(&str, &[String])> =
         modules.iter().map(|(krate, module, _)| (krate.as_str(), module.as_slice())).collect();
     let mut imports = Imports::new();
     for (krate, module, code) in &modules {
         let imported = imports.entry((krate.clone(), module.join("::"))).or_default();
         for path in referenced_paths(module, code) {
             let mut prefixes = (0..=path.len()).rev().map(|length| &path[..length]);
-            if let Some(other) = prefixes.find(|prefix| known.contains(&(krate.as_str(), *prefix)))
+            if let Some(other) = prefixes.find(|prefix| module_paths.contains(&(krate.as_str(), *prefix)))
                 && !other.starts_with(module)
                 && !module.starts_with(other)
             {

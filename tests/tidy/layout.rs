@@ -98,15 +98,15 @@ fn sources_do_not_import_each_other() {
     let sources: BTreeSet<&String> =
         modules.iter().map(|(_, module, _)| &module[0]).filter(|top| *top != "common").collect();
     assert!(sources.len() > 5, "found only {sources:?}");
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (_, module, code) in modules.iter().filter(|(_, module, _)| module[0] != "registry") {
         for other in imported_modules(module, code) {
             if other != module[0] && sources.contains(&other) {
-                found.push(format!("{} imports {other}", module.join("::")));
+                faults.push(format!("{} imports {other}", module.join("::")));
             }
         }
     }
-    assert_none("code that several sources use belongs in `common`", found);
+    assert_none("code that several sources use belongs in `common`", faults);
 }
 
 /// Returns the absolute paths of everything in its own crate that a module refers to.
@@ -140,7 +140,7 @@ fn no_stage_of_a_delivery_imports_a_later_one() {
     let connector = ["config", "find", "decode", "decide", "commit"];
     let load = ["find", "decode", "decide", "commit", "session"];
     let modules = modules();
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (krate, root, stages) in
         [("actors/sources", vec!["files".to_owned()], connector), ("node/load", Vec::new(), load)]
     {
@@ -153,23 +153,23 @@ fn no_stage_of_a_delivery_imports_a_later_one() {
                 .or((!root.is_empty()).then_some(stages.len()))
         };
         let mut importing = BTreeSet::new();
-        for (_, module, code) in modules.iter().filter(|(own, ..)| own == krate) {
-            let Some(own) = stage(module) else { continue };
+        for (_, module, code) in modules.iter().filter(|(module_crate, ..)| module_crate == krate) {
+            let Some(module_stage) = stage(module) else { continue };
             for path in referenced_paths(module, code) {
                 match stage(&path) {
-                    Some(other) if other > own => found.push(format!(
+                    Some(other) if other > module_stage => faults.push(format!(
                         "{krate}: {} imports {}",
                         module.join("::"),
                         path.join("::")
                     )),
-                    Some(other) if other < own => importing.extend([own]),
+                    Some(other) if other < module_stage => importing.extend([module_stage]),
                     _ => {}
                 }
             }
         }
         assert!((1..stages.len()).all(|at| importing.contains(&at)), "{krate} lacks a stage");
     }
-    assert_none("a stage may import only earlier stages", found);
+    assert_none("a stage may import only earlier stages", faults);
 }
 
 /// A module that cannot name the service can neither add methods to it nor wrap it.

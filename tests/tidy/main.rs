@@ -32,22 +32,22 @@ fn tracked(endings: &[&str]) -> Vec<(String, String)> {
         .collect()
 }
 
-fn assert_none(what: &str, found: Vec<String>) {
-    assert!(found.is_empty(), "{what}:\n  {}", found.join("\n  "));
+fn assert_none(what: &str, faults: Vec<String>) {
+    assert!(faults.is_empty(), "{what}:\n  {}", faults.join("\n  "));
 }
 
 #[test]
 fn sled_and_openraft_are_named_in_one_place_each() {
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (path, text) in tracked(&[".rs"]) {
         for (name, home) in [("sled::", "storage/catalog/src/"), ("openraft::", "node/raft/src/")] {
-            let own = path.starts_with(home) || path.starts_with("tests/tidy/");
-            if !own && text.contains(name) {
-                found.push(format!("{path} names {name}"));
+            let is_allowed = path.starts_with(home) || path.starts_with("tests/tidy/");
+            if !is_allowed && text.contains(name) {
+                faults.push(format!("{path} names {name}"));
             }
         }
     }
-    assert_none("sled belongs to storage/catalog/src, openraft to node/raft/src", found);
+    assert_none("sled belongs to storage/catalog/src, openraft to node/raft/src", faults);
 }
 
 /// The files that may examine a message, because its source offers nothing else.
@@ -84,7 +84,7 @@ fn messages_are_examined_only_at_the_boundaries() {
         "strip_",
         "to_lowercase(",
     ];
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (path, text) in tracked(&[".rs"]) {
         if path.contains("tests")
             || path.contains("testing")
@@ -95,28 +95,28 @@ fn messages_are_examined_only_at_the_boundaries() {
         let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
         for call in messages.iter().flat_map(|message| code.split(message).skip(1)) {
             if methods.iter().any(|method| call.starts_with(method)) {
-                found.push(format!("{path}: {}", call.lines().next().unwrap()));
+                faults.push(format!("{path}: {}", call.lines().next().unwrap()));
             }
         }
     }
-    assert_none("branch on an error's code or reason, not on its text", found);
+    assert_none("branch on an error's code or reason, not on its text", faults);
 }
 
 #[test]
 fn files_have_a_module_comment() {
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (path, text) in tracked(&[".rs"]) {
         if !text.starts_with("//! ") {
-            found.push(format!("{path} does not begin with a module comment (`//! ...`)"));
+            faults.push(format!("{path} does not begin with a module comment (`//! ...`)"));
         }
     }
-    assert_none("a file must begin with a comment that states its job", found);
+    assert_none("a file must begin with a comment that states its job", faults);
 }
 
 /// The catalog's older gates exist only so that an old log is replayed as it was applied.
 #[test]
 fn only_the_catalog_has_the_gates_of_earlier_releases() {
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (path, text) in tracked(&[".rs"]) {
         if path.starts_with("storage/catalog/") || path.starts_with("tests/tidy/") {
             continue;
@@ -124,11 +124,11 @@ fn only_the_catalog_has_the_gates_of_earlier_releases() {
         for rest in text.split("Feature::").skip(1) {
             let name: String = rest.chars().take_while(char::is_ascii_alphanumeric).collect();
             if name != "Version2" {
-                found.push(format!("{path} uses Feature::{name}"));
+                faults.push(format!("{path} uses Feature::{name}"));
             }
         }
     }
-    assert_none("all nodes have the features of the previous release", found);
+    assert_none("all nodes have the features of the previous release", faults);
 }
 
 #[test]
@@ -139,20 +139,20 @@ fn nothing_is_ignored_or_unfinished() {
         ["unimple", "mented!("].concat(),
         ["FIX", "ME"].concat(),
     ];
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (path, text) in tracked(&[".rs", ".proto", ".py"]) {
         for mark in &marks {
             if text.contains(mark.as_str()) {
-                found.push(format!("{path} has {mark}"));
+                faults.push(format!("{path} has {mark}"));
             }
         }
     }
-    assert_none("tests are not skipped, and code is finished", found);
+    assert_none("tests are not skipped, and code is finished", faults);
 }
 
 #[test]
 fn log_messages_begin_in_lower_case_and_have_no_full_stop() {
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (path, text) in tracked(&[".rs"]) {
         for line in text.lines().filter(|l| {
             ["trace", "debug", "info", "warn", "error"]
@@ -167,18 +167,18 @@ fn log_messages_begin_in_lower_case_and_have_no_full_stop() {
             let message = message.split('"').next().unwrap_or_default();
             let starts = message.chars().next().is_some_and(char::is_uppercase);
             if starts || (message.ends_with('.') && !message.ends_with("...")) {
-                found.push(format!("{path}: {message}"));
+                faults.push(format!("{path}: {message}"));
             }
         }
     }
-    assert_none("log text is lower-case, without a full stop", found);
+    assert_none("log text is lower-case, without a full stop", faults);
 }
 
 #[test]
 fn every_metric_is_described() {
-    let known =
+    let listed =
         fs::read_to_string(root().join("node/server/src/platform/metric_names.rs")).unwrap();
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (path, text) in tracked(&[".rs"])
         .into_iter()
         .filter(|(path, _)| path.contains("/src/") && !path.ends_with("_tests.rs"))
@@ -189,13 +189,13 @@ fn every_metric_is_described() {
         }) {
             let name =
                 line.split_once("\"lakewright_").and_then(|(_, rest)| rest.split('"').next());
-            found.extend(
-                name.filter(|name| !known.contains(&format!("\"lakewright_{name}\"")))
+            faults.extend(
+                name.filter(|name| !listed.contains(&format!("\"lakewright_{name}\"")))
                     .map(|name| format!("{path}: lakewright_{name}")),
             );
         }
     }
-    assert_none("metrics must be listed in node/server/src/platform/metric_names.rs", found);
+    assert_none("metrics must be listed in node/server/src/platform/metric_names.rs", faults);
 }
 
 #[test]
@@ -231,17 +231,17 @@ fn no_file_contains_a_machine_path() {
         ["/fa", "rm/"].concat(),
         ["index.crates", ".io-"].concat(),
     ];
-    let mut found = Vec::new();
+    let mut faults = Vec::new();
     for (path, text) in
         tracked(&[".rs", ".md", ".py", ".sh", ".toml", ".yaml", ".proto", "Makefile"])
     {
         for word in &words {
             if text.contains(word.as_str()) {
-                found.push(format!("{path} names {word}"));
+                faults.push(format!("{path} names {word}"));
             }
         }
     }
-    assert_none("files must not contain machine paths", found);
+    assert_none("files must not contain machine paths", faults);
 }
 
 #[test]
@@ -289,7 +289,7 @@ fn the_container_recipe_matches_the_workspace() {
         .iter()
         .map(|m| m.as_str().unwrap().to_owned());
     let needed = members.chain(["Cargo.toml", "Cargo.lock", ".cargo", "packs"].map(str::to_owned));
-    let is_copied = |path: &String| copied.iter().any(|own| Path::new(path).starts_with(own));
+    let is_copied = |path: &String| copied.iter().any(|folder| Path::new(path).starts_with(folder));
     assert_none("the container recipe does not copy", needed.filter(|p| !is_copied(p)).collect());
     // A listener whose address is empty by default has its port in the setting's comment.
     let configuration = read("cluster.toml");

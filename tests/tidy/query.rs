@@ -22,8 +22,8 @@ const EXTENDED: [(&str, &[&str]); 1] = [("statements", &["SavedTable", "Views"])
 
 /// Returns the path and code of each module below the crate's root.
 fn query_modules() -> Vec<(Vec<String>, String)> {
-    let own = modules().into_iter().filter(|(krate, ..)| krate == "storage/query");
-    own.map(|(_, module, code)| (module, code)).filter(|(module, _)| !module.is_empty()).collect()
+    let query_modules = modules().into_iter().filter(|(krate, ..)| krate == "storage/query");
+    query_modules.map(|(_, module, code)| (module, code)).filter(|(module, _)| !module.is_empty()).collect()
 }
 
 fn layer_of(path: &[String]) -> Option<usize> {
@@ -63,15 +63,15 @@ fn no_layer_imports_a_higher_one() {
     let mut importing = BTreeSet::new();
     for (module, code) in query_modules() {
         let name = module.join("::");
-        let Some(own) = layer_of(&module) else {
+        let Some(layer) = layer_of(&module) else {
             faults.push(format!("{name} is in no layer"));
             continue;
         };
         for path in referenced_paths(&module, &code) {
             // The re-exports of the crate's root would be a way around the rule.
-            match layer_of(&path).filter(|other| *other <= own) {
+            match layer_of(&path).filter(|other| *other <= layer) {
                 None => faults.push(format!("{name} imports {}", path.join("::"))),
-                Some(other) if other < own => importing.extend([own]),
+                Some(other) if other < layer => importing.extend([layer]),
                 Some(_) => {}
             }
         }
@@ -111,7 +111,7 @@ fn no_layer_adds_methods_to_the_types_of_another() {
     for (module, code) in &modules {
         let inherent = implemented_types(code).into_iter().filter(|(_, is_trait)| !is_trait);
         let types = inherent.map(|(name, _)| (module[0].as_str(), name));
-        extended.extend(types.filter(|own| !defined.contains(own)));
+        extended.extend(types.filter(|type_name| !defined.contains(type_name)));
     }
     let allowed: BTreeSet<(&str, &str)> = EXTENDED
         .iter()

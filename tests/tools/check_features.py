@@ -42,25 +42,25 @@ def cargo(*args: str) -> str:
 def features(*command: str) -> Features:
     """Returns the features that a Cargo command enables for each external dependency."""
     graph = cargo(*command, "--target=host-tuple", "--unit-graph", "-Zunstable-options")
-    found: Features = {}
+    by_dependency: Features = {}
     for unit in json.loads(graph)["units"]:
         if unit["pkg_id"].startswith("path+") or "custom-build" in unit["target"]["kind"]:
             continue
         name, version = unit["pkg_id"].split("#")[1].split("@")
-        found[Dependency(name, version, unit["platform"] is None)] = unit["features"]
-    return found
+        by_dependency[Dependency(name, version, unit["platform"] is None)] = unit["features"]
+    return by_dependency
 
 
 def mismatches(workspace: Features) -> dict[Dependency, str]:
     """Returns each dependency that a single-crate command would recompile, with the reason."""
     packages = json.loads(cargo("metadata", "--no-deps", "--format-version=1"))["packages"]
     commands = [("test", "-p", p["name"]) for p in packages if p["name"] != STANDALONE]
-    found: dict[Dependency, str] = {}
+    reasons: dict[Dependency, str] = {}
     for command in [*commands, ("build", "-p", "lakewright-node")]:
         for dependency, enabled in features(*command).items():
             if missing := sorted(set(workspace[dependency]) - set(enabled)):
-                found[dependency] = f"`cargo {' '.join(command)}` lacks {', '.join(missing)}"
-    return found
+                reasons[dependency] = f"`cargo {' '.join(command)}` lacks {', '.join(missing)}"
+    return reasons
 
 
 def write_hack(listed: Features) -> None:
@@ -97,8 +97,8 @@ def main() -> None:
     parser.add_argument("--fix", action="store_true", help="regenerate the workspace hack")
     if parser.parse_args().fix:
         fix()
-    if found := mismatches(features("test", "--workspace")):
-        for dependency, reason in sorted(found.items()):
+    if reasons := mismatches(features("test", "--workspace")):
+        for dependency, reason in sorted(reasons.items()):
             print(f"{dependency.name} {dependency.version} would be compiled twice: {reason}")
         sys.exit(
             "Run tests/tools/check_features.py --fix. For DataFusion and Lance, "

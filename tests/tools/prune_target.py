@@ -121,7 +121,7 @@ def read_workspace() -> Workspace:
     metadata = output_of("cargo", "metadata", "--frozen", "--no-deps", "--format-version=1")
     members = json.loads(metadata)["packages"]
     selections = [["--workspace"], ["--workspace", "--edges=no-dev"]]
-    selections += [["-p", own["name"], "--all-features"] for own in members if own["features"]]
+    selections += [["-p", member["name"], "--all-features"] for member in members if member["features"]]
     variants = defaultdict(set)
     # Without a target, Cargo lists only one of a crate's builds for the host and for the target.
     options = (
@@ -136,7 +136,7 @@ def read_workspace() -> Workspace:
         for features, name, version in re.findall(r"^(.*)\|(\S+) v(\S+)", tree, re.M):
             variants[name].add((version, frozenset(filter(None, features.split(",")))))
     compiler = output_of(os.environ.get("RUSTC", "rustc"), "-V").strip().encode()
-    return Workspace({own["name"] for own in members}, dict(variants), compiler)
+    return Workspace({member["name"] for member in members}, dict(variants), compiler)
 
 
 def read_units(profile: Path) -> list[Unit]:
@@ -196,14 +196,14 @@ def candidates(profile: Path, workspace: Workspace) -> Iterator[Candidate]:
     yield from (Candidate("obsolete", unit.paths()) for unit in obsolete)
 
     # The mirror, another checkout and a change of dependencies each give a crate a new hash.
-    own = [unit for unit in units if unit.package in workspace.members and unit not in obsolete]
-    own.sort(key=lambda unit: unit.built_at)
+    member_units = [unit for unit in units if unit.package in workspace.members and unit not in obsolete]
+    member_units.sort(key=lambda unit: unit.built_at)
     newest = {
         (unit.package, unit.kind, unit.record.get("profile"), unit.record.get("features")): unit
-        for unit in own
+        for unit in member_units
     }
     current = reachable(newest.values(), lambda unit: unit.dependencies)
-    for unit in own:
+    for unit in member_units:
         if unit not in current:
             users = reachable([unit], lambda unit: unit.dependents)
             yield Candidate("superseded", unit.paths(), max(user.built_at for user in users))
@@ -244,9 +244,9 @@ def prune(target: Path, budget: float, is_dry_run: bool) -> None:
         lock.parent for depth in ("*", "*/*") for lock in target.glob(f"{depth}/.cargo-lock")
     ]
     freed: Counter[str] = Counter()
-    with ExitStack() as held:
-        idle = [profile for profile in profiles if is_dry_run or try_lock(profile, held)]
-        deletable = [each for profile in idle for each in candidates(profile, workspace)]
+    with ExitStack() as locks:
+        idle = [profile for profile in profiles if is_dry_run or try_lock(profile, locks)]
+        deletable = [artifact for profile in idle for artifact in candidates(profile, workspace)]
         for candidate in sorted(deletable, key=lambda candidate: candidate.built_at):
             # Obsolete units go together, because some are known only by their dependencies.
             if usage.bytes <= budget and candidate.reason != "obsolete":

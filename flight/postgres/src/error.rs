@@ -133,7 +133,7 @@ impl SqlError {
             SqlState::INVALID_PASSWORD => ErrorCode::Unauthenticated,
             SqlState::QUERY_CANCELED | SqlState::CONNECTION_FAILURE => ErrorCode::Cancelled,
             state => {
-                let reason = REASONS.iter().find(|(_, known)| *known == state);
+                let reason = REASONS.iter().find(|(_, listed_state)| *listed_state == state);
                 let name = reason.map_or_else(
                     || format!("sqlstate_{}", state.0.to_lowercase()),
                     |(name, _)| (*name).to_owned(),
@@ -242,13 +242,13 @@ pub(crate) fn location_in(message: &str) -> Option<(usize, usize)> {
 
 impl From<Error> for SqlError {
     fn from(e: Error) -> Self {
-        if let Some(state) = e.reason.as_ref().and_then(|own| SqlState::of_session(&own.name)) {
+        if let Some(state) = e.reason.as_ref().and_then(|reason| SqlState::of_session(&reason.name)) {
             return state.error(e.message);
         }
         let text = e.message.to_lowercase();
-        let known = PHRASES.iter().find(|(all, _)| all.iter().all(|phrase| text.contains(phrase)));
-        let given = REASONS.iter().find(|(reason, _)| e.is(reason)).map(|(_, state)| *state);
-        let refine = |general| given.or(known.map(|(_, state)| *state)).unwrap_or(general);
+        let by_phrase = PHRASES.iter().find(|(all, _)| all.iter().all(|phrase| text.contains(phrase)));
+        let by_reason = REASONS.iter().find(|(reason, _)| e.is(reason)).map(|(_, state)| *state);
+        let refine = |general| by_reason.or(by_phrase.map(|(_, state)| *state)).unwrap_or(general);
         let state = match e.code {
             ErrorCode::Unauthenticated => return SqlState::INVALID_PASSWORD.fatal(e.message),
             ErrorCode::InvalidArgument if e.is(DATA_EXCEPTION) => refine(SqlState::DATA_EXCEPTION),

@@ -41,10 +41,10 @@ impl Registry {
         let plan = session.user().plan;
         let of_plan = plan.max_connections.map_or(usize::MAX, |limit| limit as usize);
         let mut all = self.0.lock();
-        let own = all.values().filter(|of| **of == tenant).count();
+        let of_tenant = all.values().filter(|of| **of == tenant).count();
         for (open, limit, setting) in [
-            (own, of_plan, "the plan's max_connections"),
-            (own, limits.tenant_connections, "postgres.max_tenant_connections"),
+            (of_tenant, of_plan, "the plan's max_connections"),
+            (of_tenant, limits.tenant_connections, "postgres.max_tenant_connections"),
             (all.len(), limits.connections, "postgres.max_connections"),
         ] {
             if open >= limit {

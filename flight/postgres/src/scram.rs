@@ -59,9 +59,9 @@ pub(crate) async fn exchange(
         (PLAIN, "n", _) | (PLAIN, "y", None) => &[],
         _ => return Err(unbound()),
     };
-    let theirs =
+    let client_nonce =
         first.split(',').nth(1).filter(|nonce| nonce.starts_with("r=")).ok_or_else(malformed)?;
-    let nonce = format!("{theirs}{}", BASE64.encode(rand::random::<[u8; 18]>()));
+    let nonce = format!("{client_nonce}{}", BASE64.encode(rand::random::<[u8; 18]>()));
     let challenge = format!("{nonce},s={},i={SCRAM_ITERATIONS}", BASE64.encode(SCRAM_SALT));
     let request = Authentication::SASLContinue(challenge.clone().into());
     let response = ask(reader, writer, request).await?.into_sasl_response()?;

@@ -76,7 +76,7 @@ impl SqlSession {
         state
             .defaults
             .backend()
-            .map(|own| std::mem::take(&mut *own.effects.lock()))
+            .map(|backend| std::mem::take(&mut *backend.effects.lock()))
             .unwrap_or_default()
     }
 

@@ -87,8 +87,8 @@ impl SqlSession {
         // Read first, so that a description is never older than its version.
         let version = self.service.engine.version()?;
         let context = Context { version, options, user: caller.who.clone() };
-        if let Some(known) = find(kept, &context, sql).filter(|_| may_keep) {
-            return Ok(known);
+        if let Some(cached) = find(kept, &context, sql).filter(|_| may_keep) {
+            return Ok(cached);
         }
         self.service.await_first_builds(&caller, &claims).await?;
         let query = self.service.open_session(&caller, &claims, None, None)?;

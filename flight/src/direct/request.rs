@@ -63,12 +63,12 @@ impl SqlSession {
             bytes += new.batches.iter().map(RecordBatch::get_array_memory_size).sum::<usize>();
             match &mut all.returned {
                 None => all.returned = Some(new),
-                Some(known) if bytes <= MAX_RETURNED_BYTES && same_types(known, &new) => {
-                    let schema = &known.schema;
+                Some(earlier) if bytes <= MAX_RETURNED_BYTES && same_types(earlier, &new) => {
+                    let schema = &earlier.schema;
                     for batch in new.batches {
                         let batch =
                             RecordBatch::try_new(Arc::clone(schema), batch.columns().to_vec());
-                        known.batches.push(batch.map_err(|e| invalid(e.to_string()))?);
+                        earlier.batches.push(batch.map_err(|e| invalid(e.to_string()))?);
                     }
                 }
                 Some(_) => {

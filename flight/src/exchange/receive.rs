@@ -130,12 +130,12 @@ pub(super) async fn unpack(
 ) -> Result<(Vec<MergeBatch>, CommitSeq), Status> {
     // Keep frames without an Arrow header away from the decoder.
     let extra = Arc::new(Mutex::new((0, Vec::new())));
-    let found = Arc::clone(&extra);
+    let shared_extra = Arc::clone(&extra);
     let messages = messages.try_filter_map(move |message| {
         if !message.data_header.is_empty() {
             return std::future::ready(Ok(Some(message)));
         }
-        let (bytes, kept) = &mut *found.lock();
+        let (bytes, kept) = &mut *shared_extra.lock();
         *bytes += message.data_body.len() as u64;
         kept.push(message);
         let fits = *bytes <= max_bytes;
@@ -164,7 +164,7 @@ pub(super) async fn unpack(
 /// Extracts each batch's payload pages and the commit number.
 fn payloads(messages: Vec<FlightData>, batches: usize) -> Result<(Vec<Pages>, CommitSeq), Status> {
     let mut pages = vec![Pages::default(); batches];
-    let mut made = None;
+    let mut commit_seq = None;
     for FlightData { app_metadata, data_body, .. } in messages {
         let wrong = |e: &dyn std::fmt::Display| {
             Status::invalid_argument(format!("invalid transfer frame: {e}"))
@@ -176,10 +176,10 @@ fn payloads(messages: Vec<FlightData>, batches: usize) -> Result<(Vec<Pages>, Co
                     .ok_or_else(|| wrong(&"batch index out of range"))?;
                 of.push(WirePage { rows, plain, bytes: data_body });
             }
-            FrameMetadata::Committed { seq } => made = Some(seq),
+            FrameMetadata::Committed { seq } => commit_seq = Some(seq),
         }
     }
-    Ok((pages, made.ok_or_else(|| Status::aborted("the transferred rows were not committed"))?))
+    Ok((pages, commit_seq.ok_or_else(|| Status::aborted("the transferred rows were not committed"))?))
 }
 
 /// A transfer whose header has been received.

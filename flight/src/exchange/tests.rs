@@ -131,7 +131,7 @@ async fn transfer(
         seq: None,
     };
     let (come, receiver_ready) = oneshot::channel();
-    let (made, number) = oneshot::channel();
+    let (seq_sender, number) = oneshot::channel();
     let messages = send::pack(header, batches, compression, receiver_ready, number).await.unwrap();
     let mut messages = Box::pin(messages);
     let first = messages.next().await.unwrap();
@@ -143,8 +143,8 @@ async fn transfer(
     assert!(messages.next().now_or_never().is_none(), "rows must wait for the receiver");
     come.send(()).unwrap();
     match seq {
-        Some(seq) => made.send(seq).unwrap(),
-        None => drop(made),
+        Some(seq) => seq_sender.send(seq).unwrap(),
+        None => drop(seq_sender),
     }
     receive::unpack(stream::iter([first]).chain(messages).map(Ok), max_bytes, |_| Ok(())).await
 }

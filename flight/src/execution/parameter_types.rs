@@ -151,7 +151,7 @@ fn type_named(name: &str) -> DataType {
             (Some(digits), scale) => DataType::Decimal256(digits, scale),
         };
     }
-    let known = [
+    let named_types = [
         ("bigint", DataType::Int64),
         ("boolean", DataType::Boolean),
         ("bytea", DataType::Binary),
@@ -165,7 +165,7 @@ fn type_named(name: &str) -> DataType {
         ("timestamp", DataType::Timestamp(TimeUnit::Microsecond, None)),
         ("timestamptz", DataType::Timestamp(TimeUnit::Microsecond, Some("UTC".into()))),
     ];
-    known.into_iter().find(|(other, _)| is(other)).map_or(DataType::Utf8, |(_, of)| of)
+    named_types.into_iter().find(|(other, _)| is(other)).map_or(DataType::Utf8, |(_, of)| of)
 }
 
 /// Returns the field that is declared to the Arrow JDBC driver. Times are in milliseconds, because it

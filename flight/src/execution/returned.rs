@@ -61,8 +61,8 @@ impl ReturnedRows {
         }
         let id = Uuid::new_v4();
         let mut all = self.0.lock();
-        let own = all.iter().filter(|entry| entry.tenant == tenant);
-        let mut excess = own.fold(bytes, |sum, entry| sum + entry.bytes).saturating_sub(KEPT_BYTES);
+        let of_tenant = all.iter().filter(|entry| entry.tenant == tenant);
+        let mut excess = of_tenant.fold(bytes, |sum, entry| sum + entry.bytes).saturating_sub(KEPT_BYTES);
         all.retain(|entry| {
             let stays = entry.tenant != tenant || excess == 0;
             excess = if stays { excess } else { excess.saturating_sub(entry.bytes) };
@@ -88,7 +88,7 @@ impl ReturnedRows {
             }
             Location::Node(id) => {
                 let all = self.0.lock();
-                let Entry { rows, .. } = all.iter().find(|own| own.id == *id).ok_or_else(|| {
+                let Entry { rows, .. } = all.iter().find(|entry| entry.id == *id).ok_or_else(|| {
                     let message = "the statement has run, but its rows are no longer available; \
                         fetch a large result at once";
                     Error::new(ErrorCode::Unmet, message)

@@ -61,29 +61,29 @@ impl Sessions {
     pub(crate) fn keep(&self, caller: &Caller, copy: ClientCopy) -> Arc<Session> {
         let mut all = self.0.lock();
         let key = (caller.user_id, caller.state.id);
-        let own = all.entry(caller.tenant_id).or_default();
-        if let Some(entry) = own.get_mut(&key).filter(|entry| entry.is_live()) {
+        let tenant_entries = all.entry(caller.tenant_id).or_default();
+        if let Some(entry) = tenant_entries.get_mut(&key).filter(|entry| entry.is_live()) {
             entry.copy = copy;
             entry.used = Instant::now();
             return Arc::clone(&entry.session);
         }
-        own.retain(|_, entry| entry.is_live());
+        tenant_entries.retain(|_, entry| entry.is_live());
         let is_complete = |copy| copy == ClientCopy::Complete;
         loop {
-            let alike = own.iter().filter(|(_, own)| is_complete(own.copy) == is_complete(copy));
+            let alike = tenant_entries.iter().filter(|(_, cached)| is_complete(cached.copy) == is_complete(copy));
             let oldest = alike.clone().min_by_key(|(_, entry)| entry.used).map(|(key, _)| *key);
             match oldest.filter(|_| alike.count() >= MAX_SESSIONS) {
-                Some(oldest) => own.remove(&oldest),
+                Some(oldest) => tenant_entries.remove(&oldest),
                 None => break,
             };
         }
-        own.insert(key, Entry { session: Arc::clone(&caller.state), copy, used: Instant::now() });
+        tenant_entries.insert(key, Entry { session: Arc::clone(&caller.state), copy, used: Instant::now() });
         Arc::clone(&caller.state)
     }
 
     pub(crate) fn remove(&self, caller: &Caller) {
-        if let Some(own) = self.0.lock().get_mut(&caller.tenant_id) {
-            own.remove(&(caller.user_id, caller.state.id));
+        if let Some(tenant_entries) = self.0.lock().get_mut(&caller.tenant_id) {
+            tenant_entries.remove(&(caller.user_id, caller.state.id));
         }
     }
 }

@@ -46,8 +46,8 @@ impl Connection {
         let mut users = self.users.lock();
         let key = (who.tenant_id, who.user_id);
         users.retain(|_, session| !session.is_closed());
-        if let Some(known) = users.get(&key) {
-            return Arc::clone(known);
+        if let Some(existing) = users.get(&key) {
+            return Arc::clone(existing);
         }
         let new = Arc::new(Session::new(id_on(node), Options::default()));
         if users.len() < MAX_USERS {

@@ -128,7 +128,7 @@ impl Transactions {
             let mut left = Some(timeout);
             while let Some(time) = left {
                 tokio::time::sleep(time).await;
-                left = transaction.upgrade().and_then(|own| own.expire(timeout));
+                left = transaction.upgrade().and_then(|open| open.expire(timeout));
             }
         });
         Ok(Hold { _share: Arc::clone(shares), _busy: busy, _timer: AbortOnDropHandle::new(timer) })

@@ -180,7 +180,7 @@ impl Options {
             }
             custom if is_custom(custom) => self.settings_set(custom, value.map(str::to_owned))?,
             other => {
-                let known = lakewright_query::setting(other).ok_or_else(|| {
+                let setting = lakewright_query::setting(other).ok_or_else(|| {
                     SetOptionError::Name(format!(
                         "unknown session option {other:?}; valid options are {} and those in pg_settings",
                         NAMES.join(", ")
@@ -192,8 +192,8 @@ impl Options {
                     _ => value.to_owned(),
                 });
                 self.settings_set(
-                    known.name,
-                    value.map(|v| known.validate(&v)).transpose().map_err(SetOptionError::Value)?,
+                    setting.name,
+                    value.map(|v| setting.validate(&v)).transpose().map_err(SetOptionError::Value)?,
                 )?;
             }
         }

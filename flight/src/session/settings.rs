@@ -34,7 +34,7 @@ fn is_postgres(name: &str) -> bool {
 /// Returns the option after `SHOW`, unless the engine shows it.
 pub(super) fn shown(rest: &str) -> Option<String> {
     Some(name(rest))
-        .filter(|own| is_custom(own) || NAMES.contains(&own.as_str()) && !is_postgres(own))
+        .filter(|setting_name| is_custom(setting_name) || NAMES.contains(&setting_name.as_str()) && !is_postgres(setting_name))
 }
 
 pub(super) fn reset(rest: &str) -> Assignment {
@@ -55,8 +55,8 @@ pub(super) fn set(rest: &str) -> Result<Vec<Assignment>, Error> {
             .collect());
     }
     let local = strip_word(rest, "local");
-    let one = assignment(local.or_else(|| strip_word(rest, "session")).unwrap_or(rest))?;
-    Ok(vec![Assignment { is_local: local.is_some(), ..one }])
+    let parsed = assignment(local.or_else(|| strip_word(rest, "session")).unwrap_or(rest))?;
+    Ok(vec![Assignment { is_local: local.is_some(), ..parsed }])
 }
 
 fn assignment(rest: &str) -> Result<Assignment, Error> {
@@ -115,7 +115,7 @@ pub(crate) fn modes(text: &str) -> Result<Modes, Error> {
         let mut rest = mode.trim();
         while !rest.is_empty() {
             let level = |level| Modes { level: Some(level), ..modes };
-            let known = [
+            let mode_phrases = [
                 ("isolation level repeatable read", level(Level::RepeatableRead)),
                 ("isolation level serializable", level(Level::Serializable)),
                 ("isolation level snapshot", level(Level::RepeatableRead)),
@@ -126,10 +126,10 @@ pub(crate) fn modes(text: &str) -> Result<Modes, Error> {
                 ("not deferrable", modes),
                 ("deferrable", modes),
             ];
-            let found =
-                known.into_iter().find_map(|(words, new)| Some((strip_word(rest, words)?, new)));
+            let matched =
+                mode_phrases.into_iter().find_map(|(words, new)| Some((strip_word(rest, words)?, new)));
             (rest, modes) =
-                found.ok_or_else(|| invalid(format!("invalid transaction mode {rest:?}")))?;
+                matched.ok_or_else(|| invalid(format!("invalid transaction mode {rest:?}")))?;
         }
     }
     Ok(modes)

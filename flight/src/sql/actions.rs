@@ -170,15 +170,15 @@ impl FlightState {
 
 /// Returns the descriptions for ListActions.
 pub(crate) fn action_types() -> Vec<ActionType> {
-    let one = |name: &str, what: &str| ActionType {
+    let action_type = |name: &str, what: &str| ActionType {
         r#type: name.to_owned(),
         description: what.to_owned(),
     };
     vec![
-        one(CANCEL_FLIGHT_INFO, "Cancels the query of a FlightInfo."),
-        one(RENEW_FLIGHT_ENDPOINT, "Renews a ticket for 15 minutes."),
-        one(SET_SESSION_OPTIONS, "Sets session options, as SET does."),
-        one(GET_SESSION_OPTIONS, "Returns the session options."),
-        one(CLOSE_SESSION, "Ends the session."),
+        action_type(CANCEL_FLIGHT_INFO, "Cancels the query of a FlightInfo."),
+        action_type(RENEW_FLIGHT_ENDPOINT, "Renews a ticket for 15 minutes."),
+        action_type(SET_SESSION_OPTIONS, "Sets session options, as SET does."),
+        action_type(GET_SESSION_OPTIONS, "Returns the session options."),
+        action_type(CLOSE_SESSION, "Ends the session."),
     ]
 }

@@ -34,8 +34,8 @@ impl FlightSql {
 
     /// Authenticates the caller and finds the session.
     pub(crate) fn caller<T>(&self, r: &Request<T>) -> Result<Caller, Status> {
-        if let Some(known) = r.extensions().get::<Caller>() {
-            return Ok(known.clone());
+        if let Some(cached) = r.extensions().get::<Caller>() {
+            return Ok(cached.clone());
         }
         let visit = r.extensions().get::<Arc<Visit>>();
         let visit = visit.ok_or_else(|| Status::internal("the call was not routed"))?;

@@ -60,7 +60,7 @@ impl Saved {
         let begun = *session.begun.lock();
         let open = begun
             .and_then(|id| state.transactions.get(caller.tenant_id, caller.user_id, id.series));
-        let open = open.filter(|own| own.id() == begun);
+        let open = open.filter(|transaction| transaction.id() == begun);
         let ended_series = *session.ended_series.lock();
         Self {
             id: session.id,
@@ -68,8 +68,8 @@ impl Saved {
             user: caller.user_id,
             options,
             begun,
-            is_begun_empty: open.as_ref().is_some_and(|own| own.is_empty()),
-            now_us: open.and_then(|own| own.state.lock().now_us),
+            is_begun_empty: open.as_ref().is_some_and(|transaction| transaction.is_empty()),
+            now_us: open.and_then(|transaction| transaction.state.lock().now_us),
             ended_series,
             has_loose_ingestion: session.has_loose_ingestion.load(Ordering::Relaxed),
             issued_at: now(),

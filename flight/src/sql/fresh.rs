@@ -95,7 +95,7 @@ impl FlightState {
     /// Returns nothing for a query that has an error, which its planning then reports.
     #[boxed]
     async fn marts_read(&self, caller: &Caller, claims: &Claims) -> Marts {
-        let found = async {
+        let lookup = async {
             let query = self.open_session(caller, claims, Some(self.engine.version()?), None)?;
             match (query.marts_read(&claims.sql).await, &claims.parameters) {
                 (Err(e), Some(values)) if may_need_values(&e) => {
@@ -106,10 +106,10 @@ impl FlightState {
                     let values = Values::of_row(&rows, 0, Nulls::Typed)?;
                     query.marts_read(&claims.sql.bind(&values)).await
                 }
-                (found, _) => found,
+                (tables, _) => tables,
             }
         };
-        found.await.unwrap_or_default()
+        lookup.await.unwrap_or_default()
     }
 
     async fn make_current(

@@ -272,11 +272,11 @@ mod tests {
 
     #[test]
     fn every_code_has_a_value() {
-        let known: Vec<i32> = (0..=600).filter(|n| SqlInfo::try_from(*n).is_ok()).collect();
-        assert!(known.len() > 80);
-        let requested = known.iter().map(|n| *n as u32);
+        let codes: Vec<i32> = (0..=600).filter(|n| SqlInfo::try_from(*n).is_ok()).collect();
+        assert!(codes.len() > 80);
+        let requested = codes.iter().map(|n| *n as u32);
         let rows = sql_info(Served::default()).unwrap().record_batch(requested).unwrap().num_rows();
-        assert_eq!(rows, known.len());
+        assert_eq!(rows, codes.len());
         assert!(types().unwrap().record_batch(None).unwrap().num_rows() >= 10);
     }
 
@@ -284,8 +284,8 @@ mod tests {
     fn empty_request_omits_newer_codes() {
         let of = |info: Vec<u32>| with_default_codes(CommandGetSqlInfo { info }).info;
         let all = of(Vec::new());
-        let known = (0..=600).filter(|n| SqlInfo::try_from(*n).is_ok()).count();
-        assert_eq!(all.len(), known - NEWER_CODES.len());
+        let code_count = (0..=600).filter(|n| SqlInfo::try_from(*n).is_ok()).count();
+        assert_eq!(all.len(), code_count - NEWER_CODES.len());
         assert_eq!(of(vec![10]), [10]);
     }
 }

@@ -425,7 +425,7 @@ impl FlightSqlService for FlightSql {
             Err(_) if closes => {
                 Caller::new(caller(self.parts.auth.as_ref(), r.metadata())?, Default::default())
             }
-            found => found?,
+            outcome => outcome?,
         };
         let body = arrow_flight::Result::new(self.parts.execute_action(&caller, r.into_inner())?);
         let mut answer: Response<<Self as FlightService>::DoActionStream> =

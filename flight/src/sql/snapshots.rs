@@ -35,7 +35,7 @@ impl FlightState {
         let snapshot = match new.snapshot.or(options.snapshot) {
             _ if !is_repeatable => None,
             None => Some(self.latest(caller, options.fresh).await?),
-            known => known,
+            pinned => pinned,
         };
         session.transact(Some(Block { modes, has_read, is_serializable }), snapshot);
         Ok(())

@@ -25,11 +25,11 @@ impl FlightState {
     /// Adds the relations that a query reads, or would read, to an entry in the access log.
     pub(crate) async fn note_sources(&self, caller: &Caller, statement: &Statement, sql: &str) {
         let claims = self.new_claims(caller, Use::Ticket, String::new(), None, None);
-        let found = async {
+        let planning = async {
             let session = self.open_session(caller, &claims, Some(self.engine.version()?), None)?;
             session.relations_of(sql).await
         };
-        match found.await {
+        match planning.await {
             Ok(relations) => statement.reads(&relations),
             Err(e) => tracing::warn!(code = ?e.code, "cannot log the sources of a statement"),
         }

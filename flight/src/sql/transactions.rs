@@ -26,13 +26,13 @@ const ROLLBACK: i32 = 2;
 
 pub(super) fn decode(id: &[u8]) -> Result<TransactionId, Error> {
     let (ids, node) = id.as_chunks();
-    let (series, own, node) = match (ids, node.try_into()) {
-        ([series, own], Ok(node)) => {
-            (Uuid::from_bytes(*series), Uuid::from_bytes(*own), u64::from_be_bytes(node))
+    let (series, transaction, node) = match (ids, node.try_into()) {
+        ([series, transaction], Ok(node)) => {
+            (Uuid::from_bytes(*series), Uuid::from_bytes(*transaction), u64::from_be_bytes(node))
         }
         _ => return Err(invalid("unknown transaction ID")),
     };
-    Ok(TransactionId { series, own, node: NodeId(node) })
+    Ok(TransactionId { series, own: transaction, node: NodeId(node) })
 }
 
 /// Returns whether the client is ADBC's driver, whose connection has one transaction at a time. If a
@@ -45,7 +45,7 @@ pub(super) fn is_adbc<T>(r: &Request<T>) -> bool {
 impl FlightState {
     /// Returns the caller in the transaction with this ID, or in a stand-in that can only read.
     fn join(&self, caller: &Caller, id: TransactionId) -> Caller {
-        let open = self.transactions.find(caller, id.series).filter(|own| own.id() == Some(id));
+        let open = self.transactions.find(caller, id.series).filter(|transaction| transaction.id() == Some(id));
         let stand_in = || Transaction::beside(&caller.state.transaction, Origin::Unknown(id));
         Caller { transaction: open.unwrap_or_else(stand_in), ..caller.clone() }
     }

@@ -88,7 +88,7 @@ impl Visit {
     }
 
     pub(super) fn is_console(&self) -> bool {
-        self.connection.as_ref().is_some_and(|own| own.is_console)
+        self.connection.as_ref().is_some_and(|connection| connection.is_console)
     }
 
     /// Drivers read the headers of a stream at its end, when they may have newer ones.
@@ -104,12 +104,12 @@ impl Visit {
     /// Returns the user with the call's session. A missing session is an error, so that its options
     /// are never lost silently.
     pub(super) fn caller(&self, state: &FlightState, who: SqlUser) -> Result<Caller, Error> {
-        let mut known = self.caller.lock();
-        let session = match &*known {
+        let mut cached = self.caller.lock();
+        let session = match &*cached {
             Some(caller) if !caller.state.is_closed() => Arc::clone(&caller.state),
             _ => self.find(state, &who)?,
         };
-        Ok(known.insert(Caller::new(who, session)).clone())
+        Ok(cached.insert(Caller::new(who, session)).clone())
     }
 
     fn find(&self, state: &FlightState, who: &SqlUser) -> Result<Arc<Session>, Error> {

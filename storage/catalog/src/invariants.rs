@@ -86,11 +86,11 @@ pub fn appended_rows_stay(view: &View<'_>) -> Result<()> {
             .into_iter()
             .filter(|(_, m)| m.ended.is_none())
             .map(|(_, m)| m.rows);
-        let held: u64 = files.chain(folded).sum();
-        if held != table.rows {
+        let file_rows: u64 = files.chain(folded).sum();
+        if file_rows != table.rows {
             return Err(broken(
                 "1",
-                format!("the files of {} hold {held} rows, expected {}", table.name, table.rows),
+                format!("the files of {} hold {file_rows} rows, expected {}", table.name, table.rows),
             ));
         }
     }

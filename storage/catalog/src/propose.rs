@@ -236,7 +236,7 @@ impl Catalog {
         by: &Requester,
         command: Command,
     ) -> Result<CreatedObject, ProposeError> {
-        let own = CreatedObject { id: command.created_id(), at: 0 };
+        let proposed = CreatedObject { id: command.created_id(), at: 0 };
         let mut envelope = Envelope::new(by.principal.as_str(), command);
         envelope.expected =
             self.condition(by.id(), by.expected.as_ref()).map_err(ProposeError::NotDone)?;
@@ -251,7 +251,7 @@ impl Catalog {
             .view()
             .get::<Answers>(&envelope.id)
             .map_err(|e| ProposeError::Unknown(e.into()))?;
-        Ok(first.and_then(|first| first.made).unwrap_or(own))
+        Ok(first.and_then(|first| first.made).unwrap_or(proposed))
     }
 
     /// Checks a request's etag on this node, unless the request is a retry. Returns the condition

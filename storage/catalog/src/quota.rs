@@ -102,13 +102,13 @@ fn remaining_daily_calls(quota: &Quota, request: &QuotaRequest, now: i64) -> (u6
     // Reserve half of each other tenant's unused share.
     let tenants = by_tenant.len() as u64 + u64::from(!by_tenant.contains_key(&request.tenant));
     let share = per_day / tenants.max(1);
-    let own = by_tenant.get(&request.tenant).copied().unwrap_or_default();
+    let used = by_tenant.get(&request.tenant).copied().unwrap_or_default();
     let kept: u64 = by_tenant
         .iter()
         .filter(|(t, _)| **t != request.tenant)
         .map(|(_, n)| share.saturating_sub(*n) / 2)
         .sum();
-    let shared = left.saturating_sub(kept).max(share.saturating_sub(own).min(left));
+    let shared = left.saturating_sub(kept).max(share.saturating_sub(used).min(left));
     if shared < left && shared == 0 { (0, QuotaLimit::Share) } else { (shared, QuotaLimit::Day) }
 }
 

@@ -88,7 +88,7 @@ impl DroppedObjects {
     }
 
     fn read_now(catalog: &Catalog) -> Result<Self> {
-        let mut found = Self::default();
+        let mut files = Self::default();
         let mut from = (0, FileId(Uuid::nil()));
         let last = (u64::MAX, FileId(Uuid::max()));
         loop {
@@ -99,12 +99,12 @@ impl DroppedObjects {
                 .map(|((at, id), _)| (*at, FileId(Uuid::from_u128(id.0.as_u128() + 1))));
             for (_, dropped) in slice {
                 if let Ok(key) = dropped.path.parse::<Key>() {
-                    found.0.entry(dropped.table).or_default().insert(key.file());
+                    files.0.entry(dropped.table).or_default().insert(key.file());
                 }
             }
             match next {
                 Some(next) => from = next,
-                None => return Ok(found),
+                None => return Ok(files),
             }
         }
     }

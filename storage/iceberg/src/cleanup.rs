@@ -30,8 +30,8 @@ pub async fn delete_unused(store: &Store, directory: &str, oldest: u64) -> Resul
         for manifest in read_list(store, directory, key).await? {
             let entries = read_manifest(store, directory, &manifest).await?;
             let paths = entries.iter().map(|entry| entry.file.file_path());
-            let own = paths.filter(|path| version_of(path).is_some());
-            used.extend(own.map(|path| file_name(path).to_owned()));
+            let metadata_files = paths.filter(|path| version_of(path).is_some());
+            used.extend(metadata_files.map(|path| file_name(path).to_owned()));
             used.insert(file_name(&manifest.manifest_path).to_owned());
         }
     }

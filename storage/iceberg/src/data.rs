@@ -132,16 +132,16 @@ impl Writer<'_> {
     }
 
     async fn list_leftovers(&self) -> Result<HashMap<String, (String, u64)>> {
-        let mut found = HashMap::new();
+        let mut by_suffix = HashMap::new();
         let mut objects = self.store.list(&format!("{}/data", self.names.directory));
         while let Some(object) = objects.try_next().await? {
             let key: &str = object.location.as_ref();
             let is_recent = version_of(key).is_some_and(|version| version >= self.revision);
             if let Some((_, suffix)) = file_name(key).split_once('.').filter(|_| is_recent) {
-                found.insert(suffix.to_owned(), (key.to_owned(), object.size));
+                by_suffix.insert(suffix.to_owned(), (key.to_owned(), object.size));
             }
         }
-        Ok(found)
+        Ok(by_suffix)
     }
 }
 

@@ -104,13 +104,13 @@ impl Writer<'_> {
                 changed.push(group);
             }
         }
-        let mut known = HashMap::new();
+        let mut previous_entries = HashMap::new();
         for manifest in old.values() {
             for entry in read_manifest(self.store, &self.names.directory, manifest).await? {
                 let path = entry.file.file_path();
                 let size = entry.file.file_size_in_bytes();
                 let tag = tag_of(path).map_or_else(|| data_tag(path, size), str::to_owned);
-                known.insert(tag, entry);
+                previous_entries.insert(tag, entry);
             }
         }
         let mut live = HashSet::new();
@@ -120,7 +120,7 @@ impl Writer<'_> {
             let mut data = Vec::new();
             let mut deletes = Vec::new();
             for files in group.files.chunks(CONCURRENCY) {
-                let reads: Vec<_> = files.iter().map(|file| self.entries(file, &known)).collect();
+                let reads: Vec<_> = files.iter().map(|file| self.entries(file, &previous_entries)).collect();
                 for (file, deleted) in try_join_all(reads).await? {
                     data.push(file);
                     deletes.extend(deleted);
@@ -141,10 +141,10 @@ impl Writer<'_> {
         }
         // A file that has moved to a new day is removed from the last.
         let partition = self.partition();
-        known.retain(|_, Entry { file, .. }| {
+        previous_entries.retain(|_, Entry { file, .. }| {
             !purge && (*file.partition() != partition || !live.contains(file.file_path()))
         });
-        let (data, deletes): (Vec<_>, Vec<_>) = known.into_values().partition(Entry::is_data);
+        let (data, deletes): (Vec<_>, Vec<_>) = previous_entries.into_values().partition(Entry::is_data);
         for (last, removed, kind) in [(last_data, data, "data"), (last_deletes, deletes, "deletes")]
         {
             if last.is_some() || !removed.is_empty() {
@@ -161,13 +161,13 @@ impl Writer<'_> {
     async fn entries(
         &self,
         file: &SilverFile,
-        known: &HashMap<String, Entry>,
+        previous_entries: &HashMap<String, Entry>,
     ) -> Result<(Entry, Option<Entry>)> {
         let added = self.snapshot;
-        let data = match known.get(&rows_tag(file)) {
+        let data = match previous_entries.get(&rows_tag(file)) {
             Some(data) => {
                 let data = self.in_partition(data)?;
-                let deletes = known.get(&deletes_tag(file));
+                let deletes = previous_entries.get(&deletes_tag(file));
                 if deletes.is_some() || file.vector.is_none() {
                     return Ok((data, deletes.map(|of| self.in_partition(of)).transpose()?));
                 }

@@ -32,8 +32,8 @@ impl Members {
             let Some(id) = id_of(field) else { return false };
             let kind = Type::Primitive(primitive(field.data_type()));
             let column = NestedField::optional(id, field.name(), kind);
-            match self.0.iter().find(|known| known.id == id || known.name == column.name) {
-                Some(known) if **known == column => {}
+            match self.0.iter().find(|listed| listed.id == id || listed.name == column.name) {
+                Some(listed) if **listed == column => {}
                 Some(_) => return false,
                 None => added.push(Arc::new(column)),
             }
@@ -46,8 +46,8 @@ impl Members {
     }
 
     /// Inserts the member columns before the system columns of a table.
-    pub(crate) fn add_to(&self, own: &Schema) -> Result<Schema> {
-        let mut fields = own.as_struct().fields().to_vec();
+    pub(crate) fn add_to(&self, table_schema: &Schema) -> Result<Schema> {
+        let mut fields = table_schema.as_struct().fields().to_vec();
         let at = fields.iter().take_while(|field| !field.name.starts_with('_')).count();
         fields.splice(at..at, self.0.iter().cloned());
         Schema::builder().with_fields(fields).build().map_err(invalid)

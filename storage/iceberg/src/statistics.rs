@@ -31,8 +31,8 @@ pub(crate) fn entry(groups: &[RowGroupMetaData], schema: &Schema) -> DataFileBui
             values.insert(column.id, rows);
             nulls.insert(column.id, count);
         }
-        let found = range(groups, index);
-        if let Some((min, max)) = found.and_then(|(a, b)| datum(a, kind).zip(datum(b, kind))) {
+        let extremes = range(groups, index);
+        if let Some((min, max)) = extremes.and_then(|(a, b)| datum(a, kind).zip(datum(b, kind))) {
             lower.insert(column.id, min);
             upper.insert(column.id, max);
         }

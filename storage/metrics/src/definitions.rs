@@ -37,9 +37,9 @@ pub(crate) fn is_builtin(pack: &str) -> bool {
 }
 
 /// Removes the built-in candidates for a name if the tenant has one of its own.
-pub(crate) fn prefer_own<T>(found: &mut Vec<T>, is_own: impl Fn(&T) -> bool) {
-    if found.iter().any(&is_own) {
-        found.retain(is_own);
+pub(crate) fn prefer_own<T>(definitions: &mut Vec<T>, is_own: impl Fn(&T) -> bool) {
+    if definitions.iter().any(&is_own) {
+        definitions.retain(is_own);
     }
 }
 
@@ -69,7 +69,7 @@ impl Definitions {
     /// Returns each metric that fails if a joined row has several matches, with a sentence that
     /// says so and gives the remedy.
     pub fn aggregates_of_joined_rows(&self) -> Vec<(&Metric, String)> {
-        let mut found = Vec::new();
+        let mut faults = Vec::new();
         for (_, metric) in self.metrics() {
             for part in metric.formula.parts() {
                 let Some(joined) = &part.joined else { continue };
@@ -79,37 +79,37 @@ impl Definitions {
                     joined.table,
                     joined.advice()
                 );
-                found.push((metric, message));
+                faults.push((metric, message));
             }
         }
-        found
+        faults
     }
 
     /// Finds `METRIC` or `MODEL.METRIC`. A tenant's own metric hides a built-in one.
     pub fn metric(&self, name: &str) -> Result<(&Arc<Model>, &Metric), Error> {
         let (qualifier, bare) = name.split_once('.').map_or((None, name), |(q, n)| (Some(q), n));
         let qualified = |(model, m): (&Arc<Model>, &Metric)| format!("{}.{}", model.name, m.name);
-        let mut found: Vec<_> = self
+        let mut matching: Vec<_> = self
             .metrics()
             .filter(|(model, m)| m.name == bare && qualifier.is_none_or(|q| q == model.name))
             .collect();
-        prefer_own(&mut found, |(_, metric)| !is_builtin(&metric.origin.pack));
-        match found[..] {
+        prefer_own(&mut matching, |(_, metric)| !is_builtin(&metric.origin.pack));
+        match matching[..] {
             [only] => Ok(only),
             [] => {
-                let known: Vec<String> = match qualifier {
+                let names: Vec<String> = match qualifier {
                     Some(_) => self.metrics().map(qualified).collect(),
                     None => self.metrics().map(|(_, m)| m.name.clone()).collect(),
                 };
                 let subject = format!("metric {bare}");
                 let hint = match self.faults.iter().find(|f| f.subject == subject) {
                     Some(fault) => format!("; its definition is invalid: {fault}"),
-                    None => suggestion(name, &known),
+                    None => suggestion(name, &names),
                 };
                 Err(Error::new(ErrorCode::NotFound, format!("metric {name} does not exist{hint}")))
             }
             _ => {
-                let names: Vec<String> = found.into_iter().map(qualified).collect();
+                let names: Vec<String> = matching.into_iter().map(qualified).collect();
                 let message = format!("metric {name} is ambiguous; use {}", names.join(" or "));
                 Err(Error::new(ErrorCode::InvalidArgument, message))
             }

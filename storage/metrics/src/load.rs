@@ -115,10 +115,10 @@ pub fn check(
     if source.parsed.needs_version_2() {
         check_command(Feature::Version2, &view.members()?)?;
     }
-    let (own, others): (Vec<Fault>, Vec<Fault>) =
+    let (pack_faults, others): (Vec<Fault>, Vec<Fault>) =
         merged.faults.into_iter().partition(|fault| fault.origin.pack == name);
-    if !own.is_empty() || others.is_empty() {
-        return Ok(own.into_iter().map(|fault| fault.origin.fault(fault.message)).collect());
+    if !pack_faults.is_empty() || others.is_empty() {
+        return Ok(pack_faults.into_iter().map(|fault| fault.origin.fault(fault.message)).collect());
     }
     let before = for_tenant(view, tenant)?;
     let is_new = |fault: &&Fault| before.faults.iter().all(|f| f.origin.pack != fault.origin.pack);

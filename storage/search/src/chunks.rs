@@ -65,9 +65,9 @@ impl Tokens<'_> {
             return;
         };
         let mut begin = range.start;
-        for (at, found) in self.text[range.clone()].match_indices(separator.as_str()) {
+        for (at, matched) in self.text[range.clone()].match_indices(separator.as_str()) {
             // Split before a heading but after a full stop.
-            let place = range.start + at + if found.starts_with('\n') { 0 } else { found.len() };
+            let place = range.start + at + if matched.starts_with('\n') { 0 } else { matched.len() };
             if place > begin {
                 self.cut(begin..place, others, limit, out);
                 begin = place;
@@ -118,9 +118,9 @@ mod tests {
     fn headings_begin_chunks_and_full_stops_end_them() {
         let text =
             "Intro words here\n## One\nalpha beta gamma. delta epsilon zeta.\n## Two\neta theta";
-        let found = chunks(text, &how(8, 0));
+        let pieces = chunks(text, &how(8, 0));
         assert_eq!(
-            found,
+            pieces,
             [
                 "Intro words here",
                 "## One\nalpha beta gamma.",
@@ -135,16 +135,16 @@ mod tests {
     #[test]
     fn consecutive_chunks_overlap() {
         let text: Vec<String> = (0..100).map(|n| format!("w{n}")).collect();
-        let found =
+        let pieces =
             chunks(&text.join(" "), &how(20, 5)).iter().map(|c| c.to_string()).collect::<Vec<_>>();
-        assert!(found[1].starts_with("w10 w11 w12 w13 w14 w15 "), "{found:?}");
-        assert_eq!(found.len(), 7);
+        assert!(pieces[1].starts_with("w10 w11 w12 w13 w14 w15 "), "{pieces:?}");
+        assert_eq!(pieces.len(), 7);
     }
 
     #[test]
     fn texts_without_spaces_are_split() {
-        let found = chunks(&"\u{4f60}".repeat(100), &how(20, 0)).len();
-        assert_eq!((found, chunks(&"x".repeat(12 * 100), &how(20, 0)).len()), (5, 5));
+        let chunk_count = chunks(&"\u{4f60}".repeat(100), &how(20, 0)).len();
+        assert_eq!((chunk_count, chunks(&"x".repeat(12 * 100), &how(20, 0)).len()), (5, 5));
     }
 
     #[test]
@@ -158,9 +158,9 @@ mod tests {
             text in "([a-zé]{1,6}[ .\n#]{1,3}){0,80}", limit in 16usize..40, overlap in 0usize..8,
         ) {
             let how = how(limit, overlap);
-            let found = chunks(&text, &how);
+            let pieces = chunks(&text, &how);
             let mut at = 0;
-            for chunk in &found {
+            for chunk in &pieces {
                 prop_assert!(token_starts(chunk).len() <= limit, "{chunk:?}");
                 let place = chunk.as_ptr() as usize - text.as_ptr() as usize;
                 prop_assert!(text.get(at..place).is_none_or(|gap| gap.trim().is_empty()));

@@ -87,7 +87,7 @@ impl<'a> Excerpts<'a> {
             sentences.iter().map(|text| format!(" {} ", self.analyzer.terms(text))).collect();
         let holders = |wanted: &str| -> Vec<bool> {
             let wanted = format!(" {wanted} ");
-            terms.iter().map(|own| own.contains(&wanted)).collect()
+            terms.iter().map(|word_terms| word_terms.contains(&wanted)).collect()
         };
         let mut words: Vec<&String> = self.query.terms.iter().collect();
         words.sort_unstable();

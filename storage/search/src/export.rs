@@ -117,8 +117,8 @@ fn batch(content: &Content, chunks: &[Chunk], width: usize) -> Result<RecordBatc
         ("text", text(hits.iter().map(|hit| hit.passage.as_str()).collect())),
         ("vector", Arc::clone(vectors.column(1))),
     ])?;
-    let own = passages.schema_ref().fields().iter().map(|field| field.as_ref().clone());
-    let fields: Vec<Field> = own.chain(values.fields().iter().cloned()).collect();
+    let passage_fields = passages.schema_ref().fields().iter().map(|field| field.as_ref().clone());
+    let fields: Vec<Field> = passage_fields.chain(values.fields().iter().cloned()).collect();
     let mut columns = passages.columns().to_vec();
     columns.extend(values.columns(chunks.iter().map(|chunk| chunk.row))?);
     Ok(RecordBatch::try_new(Arc::new(arrow_schema::Schema::new(fields)), columns)?)

@@ -185,8 +185,8 @@ impl Index {
             cosines.insert((segment, at), Some(cosine));
         }
         for (_, segment, at) in self.best(ranking::by_keywords(&matches), depth) {
-            let own = self.vectors.of_text(self.segments[segment as usize].0.texts[at as usize])?;
-            cosines.insert((segment, at), own.map(|own| dot(vector, &own)));
+            let stored = self.vectors.of_text(self.segments[segment as usize].0.texts[at as usize])?;
+            cosines.insert((segment, at), stored.map(|stored| dot(vector, &stored)));
         }
         let matches: HashMap<_, _> = matches.into_iter().map(|c| (c.place, c)).collect();
         let candidates = cosines.into_iter().map(|(place, cosine)| Candidate {
@@ -207,8 +207,8 @@ impl Index {
         }
     }
 
-    fn count_hits(&self, found: &[Found], per_row: usize) -> usize {
-        found.iter().copied().filter(self.at_most(per_row)).count()
+    fn count_hits(&self, scored: &[Found], per_row: usize) -> usize {
+        scored.iter().copied().filter(self.at_most(per_row)).count()
     }
 
     fn row(&self, segment: u32, at: u32) -> u64 {
@@ -216,14 +216,14 @@ impl Index {
     }
 
     /// Keeps the best chunks of each row, best first.
-    fn best(&self, mut found: Vec<Found>, limit: Quota) -> Vec<Found> {
-        found.sort_by(|a, b| b.0.total_cmp(&a.0).then_with(|| (a.1, a.2).cmp(&(b.1, b.2))));
+    fn best(&self, mut scored: Vec<Found>, limit: Quota) -> Vec<Found> {
+        scored.sort_by(|a, b| b.0.total_cmp(&a.0).then_with(|| (a.1, a.2).cmp(&(b.1, b.2))));
         // An exact match is also found by its words.
         let mut seen = HashSet::new();
-        found.retain(|(_, segment, at)| seen.insert((*segment, *at)));
-        found.retain(self.at_most(limit.per_row));
-        found.truncate(limit.hits);
-        found
+        scored.retain(|(_, segment, at)| seen.insert((*segment, *at)));
+        scored.retain(self.at_most(limit.per_row));
+        scored.truncate(limit.hits);
+        scored
     }
 
     /// Returns the best keyword matches overall and among the chunks that contain literals.
@@ -235,7 +235,7 @@ impl Index {
     ) -> Result<Vec<Candidate>> {
         let has_terms = self.segments.iter().all(|(s, _)| Format::of(&s.dataset) == Format::Terms);
         let terms = if has_terms { words.terms.join(" ") } else { words.text.to_owned() };
-        let mut found = self.top_chunks(&self.segments, &terms, limit).await?;
+        let mut scored = self.top_chunks(&self.segments, &terms, limit).await?;
         // Every match of a single word is exact, so it needs no second lookup.
         let is_word = words.terms.len() == 1
             && matches!(words.literals.as_slice(), [(only, _)] if *only == words.terms);
@@ -247,9 +247,9 @@ impl Index {
         for count in counts {
             let segments =
                 self.masked(exact.iter().filter(|(_, n)| **n == count).map(|(at, _)| *at));
-            found.extend(self.top_chunks(&segments, &terms, limit).await?);
+            scored.extend(self.top_chunks(&segments, &terms, limit).await?);
         }
-        let candidates = found.into_iter().map(|(bm25, segment, at)| {
+        let candidates = scored.into_iter().map(|(bm25, segment, at)| {
             let literals = exact.get(&(segment, at)).copied().unwrap_or(u8::from(is_word));
             Candidate { place: (segment, at), bm25, literals, cosine: None }
         });
@@ -270,9 +270,9 @@ impl Index {
                 Priority::Always | Priority::IfHybrid => (EXACT_CHUNKS, usize::MAX),
             };
             let how = if terms.len() > 1 { Match::Phrase } else { Match::Any };
-            let found = words::find(&self.segments, &terms.join(" "), how, limit).await?;
-            if self.count_hits(&found, 1) <= max_rows {
-                for (_, segment, at) in found {
+            let scored = words::find(&self.segments, &terms.join(" "), how, limit).await?;
+            if self.count_hits(&scored, 1) <= max_rows {
+                for (_, segment, at) in scored {
                     *counts.entry((segment, at)).or_insert(0) += 1;
                 }
             }
@@ -289,10 +289,10 @@ impl Index {
     ) -> Result<Vec<Found>> {
         let mut chunks = limit.hits * CHUNKS;
         loop {
-            let found = words::find(segments, terms, Match::Any, chunks).await?;
-            let is_all = found.len() < chunks || chunks >= MAX_CHUNKS;
-            if is_all || self.count_hits(&found, limit.per_row) >= limit.hits {
-                return Ok(found);
+            let scored = words::find(segments, terms, Match::Any, chunks).await?;
+            let is_all = scored.len() < chunks || chunks >= MAX_CHUNKS;
+            if is_all || self.count_hits(&scored, limit.per_row) >= limit.hits {
+                return Ok(scored);
             }
             chunks *= CHUNKS;
         }
@@ -317,9 +317,9 @@ impl Index {
     }
 
     /// Reads the chunks at these positions, preserving order.
-    fn read(&self, found: &[Found]) -> Result<Vec<Hit>> {
-        let mut hits = Vec::with_capacity(found.len());
-        for run in found.chunk_by(|a, b| a.1 == b.1) {
+    fn read(&self, scored: &[Found]) -> Result<Vec<Hit>> {
+        let mut hits = Vec::with_capacity(scored.len());
+        for run in scored.chunk_by(|a, b| a.1 == b.1) {
             let chunks = self.segments[run[0].1 as usize].0.chunks()?;
             let rows = chunks.read(run.iter().map(|(_, _, at)| *at))?;
             for ([scope, key, passage, hash], &(score, ..)) in rows.into_iter().zip(run) {
@@ -364,9 +364,9 @@ impl Index {
             scan.filter("text IS NOT NULL").map_err(&to_error)?;
         }
         let names: Vec<&str> = columns.fields().iter().map(|f| f.name().as_str()).collect();
-        let found =
+        let batch =
             scan.project(&names).map_err(&to_error)?.try_into_batch().await.map_err(&to_error)?;
-        cast_to(&found, columns)
+        cast_to(&batch, columns)
     }
 }
 

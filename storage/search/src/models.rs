@@ -80,10 +80,10 @@ fn bytes(model: &Opened) -> u64 {
 /// Evicts loaded entries, oldest first, until the rest fit the budget or only one remains.
 fn make_room<T>(kept: &mut Vec<T>, budget: u64, bytes: impl Fn(&T) -> u64) {
     let mut used: u64 = kept.iter().map(&bytes).sum();
-    kept.retain(|one| {
-        let own = bytes(one);
-        let goes = used > budget && own > 0 && own < used;
-        used -= if goes { own } else { 0 };
+    kept.retain(|entry| {
+        let size = bytes(entry);
+        let goes = used > budget && size > 0 && size < used;
+        used -= if goes { size } else { 0 };
         !goes
     });
 }
@@ -132,7 +132,7 @@ impl Models {
         let Some(Location { folder, tag }) = self.place(tenant, name).await? else {
             return Ok(None);
         };
-        if let Some((_, hash)) = self.hashes.lock().get(&folder).filter(|known| known.0 == tag) {
+        if let Some((_, hash)) = self.hashes.lock().get(&folder).filter(|cached| cached.0 == tag) {
             return Ok(Some(hash.clone()));
         }
         // Each file is verified in memory.
@@ -168,14 +168,14 @@ impl Models {
         {
             return Ok(place.clone());
         }
-        let mut found = None;
+        let mut location = None;
         for tenant in [Some(tenant), self.common].into_iter().flatten() {
             let folder = paths::model(tenant, name);
             // The configuration file is uploaded last.
             match self.store.head(&Path::from(format!("{folder}/{CONFIG}"))).await {
                 Ok(config) => {
                     let tag = config.e_tag.unwrap_or_else(|| config.last_modified.to_rfc3339());
-                    found = Some(Location { folder, tag });
+                    location = Some(Location { folder, tag });
                     break;
                 }
                 Err(object_store::Error::NotFound { .. }) => {}
@@ -184,8 +184,8 @@ impl Models {
         }
         let mut places = self.places.lock();
         places.retain(|_, (at, _)| at.elapsed() < LOCATION_TTL);
-        places.insert(key, (Instant::now(), found.clone()));
-        Ok(found)
+        places.insert(key, (Instant::now(), location.clone()));
+        Ok(location)
     }
 
     /// Returns the cached error for an invalid model.
@@ -197,13 +197,13 @@ impl Models {
 
     async fn open(self: &Arc<Self>, place: Location) -> Result<Arc<Encoder>, Error> {
         let cell = {
-            let mut known = self.known.lock();
-            let at = known.iter().position(|(at, _)| *at == place);
-            let used = at.map_or_else(|| (place.clone(), Opened::default()), |at| known.remove(at));
+            let mut recent = self.known.lock();
+            let at = recent.iter().position(|(at, _)| *at == place);
+            let used = at.map_or_else(|| (place.clone(), Opened::default()), |at| recent.remove(at));
             let cell = Arc::clone(&used.1);
-            known.push(used);
-            if known.len() > MAX_CACHED {
-                known.remove(0);
+            recent.push(used);
+            if recent.len() > MAX_CACHED {
+                recent.remove(0);
             }
             cell
         };
@@ -241,15 +241,15 @@ impl Models {
 
     async fn fetch(&self, place: &str) -> Result<Arc<Encoder>, Error> {
         let root = Path::from(place);
-        let found: Vec<_> =
+        let listed: Vec<_> =
             self.store.list(Some(&root)).try_collect().await.map_err(|e| store_error(&e))?;
-        if found.iter().map(|file| file.size).sum::<u64>() > MAX_MODEL_BYTES {
+        if listed.iter().map(|file| file.size).sum::<u64>() > MAX_MODEL_BYTES {
             let message =
                 format!("the model exceeds the size limit of {} MiB", MAX_MODEL_BYTES >> 20);
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
         let mut files: HashMap<String, Bytes> = HashMap::new();
-        for file in found {
+        for file in listed {
             let name = file.location.as_ref().strip_prefix(place).unwrap_or_default();
             let got = self.store.get(&file.location).await.map_err(|e| store_error(&e))?;
             let content = got.bytes().await.map_err(|e| store_error(&e))?;

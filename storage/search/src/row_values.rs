@@ -25,11 +25,11 @@ pub struct RowValues {
 }
 
 /// Returns the type in which Lance stores and filters a column.
-fn stored_type(own: &DataType) -> DataType {
+fn stored_type(source_type: &DataType) -> DataType {
     use DataType::{Boolean, Date32, Decimal128, LargeList, List, Timestamp, Utf8};
-    match own {
-        Boolean | Date32 | Decimal128(..) | Timestamp(..) => own.clone(),
-        _ if own.is_integer() || own.is_floating() => own.clone(),
+    match source_type {
+        Boolean | Date32 | Decimal128(..) | Timestamp(..) => source_type.clone(),
+        _ if source_type.is_integer() || source_type.is_floating() => source_type.clone(),
         List(item) | LargeList(item) => DataType::new_list(stored_type(item.data_type()), true),
         _ => Utf8,
     }
@@ -38,8 +38,8 @@ fn stored_type(own: &DataType) -> DataType {
 impl RowValues {
     /// Starts to collect rows that consist of a scope, a key and the values.
     pub fn new(schema: &Schema) -> Result<Self> {
-        let stored = |own: &Field| Field::new(own.name(), stored_type(own.data_type()), true);
-        let fields: Vec<Field> = schema.fields().iter().skip(2).map(|own| stored(own)).collect();
+        let stored = |field: &Field| Field::new(field.name(), stored_type(field.data_type()), true);
+        let fields: Vec<Field> = schema.fields().iter().skip(2).map(|field| stored(field)).collect();
         let types = fields.iter().map(|field| SortField::new(field.data_type().clone()));
         let converter = RowConverter::new(types.collect())?;
         Ok(Self { fields, rows: converter.empty_rows(0, 0), converter, places: HashMap::new() })

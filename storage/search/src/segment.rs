@@ -199,8 +199,8 @@ pub async fn write(parent_dir: &Path, rows: RecordBatch) -> Result<Bytes> {
         let format = Format::of(&dataset);
         let columns = [format.column()];
         let params = format.params();
-        let made = dataset.create_index(&columns, IndexType::Inverted, None, &params, true).await;
-        made.map_err(&to_error)?;
+        let indexed = dataset.create_index(&columns, IndexType::Inverted, None, &params, true).await;
+        indexed.map_err(&to_error)?;
     }
     blocking(move || zip_directory(&place.0)).await
 }

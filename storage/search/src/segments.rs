@@ -63,8 +63,8 @@ impl fmt::Debug for Segments {
 fn sizes(indexes: &[Open]) -> (usize, usize) {
     let mut seen = HashSet::new();
     let all = indexes.iter().flat_map(|open| open.ids.iter().zip(&open.segments));
-    let each = all.filter(|(id, _)| seen.insert(**id)).filter_map(|(_, s)| Some(s.get()?.sizes()));
-    each.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1))
+    let sizes = all.filter(|(id, _)| seen.insert(**id)).filter_map(|(_, s)| Some(s.get()?.sizes()));
+    sizes.fold((0, 0), |sum, size| (sum.0 + size.0, sum.1 + size.1))
 }
 
 impl Segments {
@@ -95,8 +95,8 @@ impl Segments {
         files.sort_by_key(|f| f.id);
         vectors.sort_by_key(|f| f.id);
         let ids: Vec<FileId> = files.iter().chain(&vectors).map(|f| f.id).collect();
-        if let Some(known) = self.touch(&ids) {
-            return Ok(known);
+        if let Some(cached) = self.touch(&ids) {
+            return Ok(cached);
         }
         let slots = self.slots(&ids);
         let mut opened = Vec::with_capacity(ids.len());
@@ -128,12 +128,12 @@ impl Segments {
     }
 
     fn slots(&self, ids: &[FileId]) -> Vec<Arc<Slot>> {
-        let mut known = self.known.lock();
-        known.retain(|_, slot| slot.strong_count() > 0);
+        let mut slots = self.known.lock();
+        slots.retain(|_, slot| slot.strong_count() > 0);
         let slot = |id: &FileId| {
-            let slot = known.get(id).and_then(Weak::upgrade);
+            let slot = slots.get(id).and_then(Weak::upgrade);
             let slot = slot.filter(|slot| !is_discarded(slot)).unwrap_or_default();
-            known.insert(*id, Arc::downgrade(&slot));
+            slots.insert(*id, Arc::downgrade(&slot));
             slot
         };
         ids.iter().map(slot).collect()
@@ -157,9 +157,9 @@ impl Segments {
     fn keep(&self, open: Open) -> Vec<Open> {
         let mut indexes = self.indexes.lock();
         let mut closed: Vec<Open> = indexes.extract_if(.., |o| o.folders == open.folders).collect();
-        let own = open.folders[0].clone();
+        let opened_folder = open.folders[0].clone();
         indexes.push(open);
-        while let Some(oldest) = indexes.iter().position(|other| other.folders[0] != own) {
+        while let Some(oldest) = indexes.iter().position(|other| other.folders[0] != opened_folder) {
             let (memory, disk) = sizes(&indexes);
             if memory <= self.memory.1 && disk <= DISK && indexes.len() <= INDEXES {
                 break;

@@ -105,17 +105,17 @@ async fn newer_segments_supersede_older_ones() {
         ("c", Some("A lake house, and lakes around it")),
     ])
     .await;
-    let mut found = lake.find("lakes").await;
-    found.sort();
-    assert_eq!(found, ["a", "c"], "keywords are stemmed");
+    let mut keys = lake.find("lakes").await;
+    keys.sort();
+    assert_eq!(keys, ["a", "c"], "keywords are stemmed");
     assert_eq!(lake.find("fraud card").await, ["b"]);
     assert!(lake.find("nothing").await.is_empty());
     // The second segment replaces one row and deletes another.
     lake.add(&[("a", Some("Fraud in insurance")), ("c", None)]).await;
     assert!(lake.find("lake").await.is_empty());
-    let mut found = lake.find("fraud").await;
-    found.sort();
-    assert_eq!(found, ["a", "b"]);
+    let mut keys = lake.find("fraud").await;
+    keys.sort();
+    assert_eq!(keys, ["a", "b"]);
     // A segment with only tombstones has no inverted index.
     lake.add(&[("b", None)]).await;
     assert_eq!(lake.find("fraud").await, ["a"]);
@@ -276,24 +276,24 @@ async fn compare_with_an_exact_scan(width: usize) {
     assert_eq!(index.vectors().count(), live.len());
     let chosen: HashSet<u64> = live[..30].iter().map(|(key, _)| row_id("s", key)).collect();
     for (index, rows) in [(&*index, live), (&index.only(&chosen), &live[..30])] {
-        let mut found = 0;
+        let mut recalled = 0;
         for _ in 0..20 {
             let query = vector();
             let mut exact = rows.iter().collect::<Vec<_>>();
             exact.sort_by(|a, b| dot(&b.1, &query).total_cmp(&dot(&a.1, &query)));
             let hits = index.find(None, Some(&query), Quota::rows(10)).await.unwrap();
-            found += hits.iter().filter(|hit| exact[..10].iter().any(|e| e.0 == hit.row.1)).count();
+            recalled += hits.iter().filter(|hit| exact[..10].iter().any(|e| e.0 == hit.row.1)).count();
         }
-        assert!(found >= 198, "{found} of 200");
+        assert!(recalled >= 198, "{recalled} of 200");
     }
     assert!(matches!(index.vectors().recall(1).unwrap(), (198.., 200)));
 }
 
 #[tokio::test]
 async fn a_tenants_model_overrides_a_shared_one() {
-    let [own, common, other] = [1, 2, 3].map(|n| TenantId(uuid::Uuid::from_u128(n)));
+    let [private, common, other] = [1, 2, 3].map(|n| TenantId(uuid::Uuid::from_u128(n)));
     let store = Arc::new(InMemory::new());
-    for (tenant, kind) in [(own, "gpt2"), (common, "t5")] {
+    for (tenant, kind) in [(private, "gpt2"), (common, "t5")] {
         for file in [CONFIG, TOKENIZER, WEIGHTS] {
             let path = Path::from(format!("{}/{file}", paths::model(tenant, "m")));
             let content = format!(r#"{{"model_type": "{kind}"}}"#);
@@ -301,9 +301,9 @@ async fn a_tenants_model_overrides_a_shared_one() {
         }
     }
     let models = Arc::new(Models::new(store, Some(common), 1 << 30));
-    for (tenant, kind) in [(other, "t5"), (own, "gpt2"), (other, "t5")] {
+    for (tenant, kind) in [(other, "t5"), (private, "gpt2"), (other, "t5")] {
         let why = models.find(tenant, "m").await.unwrap_err().to_string();
         assert!(why.contains(kind), "{why}");
     }
-    assert!(models.find(own, "another").await.unwrap().is_none());
+    assert!(models.find(private, "another").await.unwrap().is_none());
 }

@@ -62,7 +62,7 @@ async fn scorer(
         let (own_length, own_chunks, own_with) = counted.map_err(&to_error)?;
         length += own_length;
         chunks += own_chunks;
-        with.iter_mut().zip(own_with).for_each(|(all, own)| *all += own);
+        with.iter_mut().zip(own_with).for_each(|(all, count)| *all += count);
     }
     let with: HashMap<String, usize> = terms.into_iter().zip(with).collect();
     Ok(Some(Arc::new(MemBM25Scorer::new(length, chunks, with))))
@@ -85,13 +85,13 @@ pub(super) async fn find(
     let indexes =
         try_join_all(opened).await.map_err(lance_error("the keyword index of a search segment"))?;
     let Some(scorer) = scorer(&indexes, words).await? else { return Ok(Vec::new()) };
-    let mut found = Vec::new();
+    let mut searches = Vec::new();
     for (segment, number) in segments.iter().zip(0..) {
         if segment.0.words.is_some() {
-            found.push(run(plan(segment, words, how, limit, Arc::clone(&scorer))?, number));
+            searches.push(run(plan(segment, words, how, limit, Arc::clone(&scorer))?, number));
         }
     }
-    Ok(try_join_all(found).await?.into_iter().flatten().collect())
+    Ok(try_join_all(searches).await?.into_iter().flatten().collect())
 }
 
 fn plan(
@@ -134,8 +134,8 @@ async fn run(plan: Arc<dyn ExecutionPlan>, number: u32) -> Result<Vec<Found>> {
         let scores = batch.column_by_name("_score");
         let scores = scores.and_then(|c| c.as_primitive_opt::<Float32Type>());
         let (Some(places), Some(scores)) = (places, scores) else { continue };
-        let found = scores.values().iter().zip(places.values());
-        out.extend(found.map(|(score, at)| (*score, number, *at as u32)));
+        let scored = scores.values().iter().zip(places.values());
+        out.extend(scored.map(|(score, at)| (*score, number, *at as u32)));
     }
     Ok(out)
 }

@@ -112,7 +112,7 @@ pub async fn lost_subject(store: &Store, sidecar: &str) -> Result<Option<String>
 pub async fn exists(store: &Store, key: &str) -> Result<bool> {
     match store.head(key).await {
         Err(e) if !e.is_lost() => Err(e),
-        found => Ok(found.is_ok()),
+        outcome => Ok(outcome.is_ok()),
     }
 }
 

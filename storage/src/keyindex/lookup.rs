@@ -33,8 +33,8 @@ impl KeyIndex {
 
     /// Calls `found` for each of the keys (ascending, each once) that the index has. This computes
     /// the IDs of whole range runs, so prefer [`Self::lookup_named`].
-    pub async fn lookup(&self, keys: &[Key], found: impl FnMut(Entry)) -> Result<()> {
-        self.lookup_named(keys, &Ordinals::ANY.into(), found).await
+    pub async fn lookup(&self, keys: &[Key], on_entry: impl FnMut(Entry)) -> Result<()> {
+        self.lookup_named(keys, &Ordinals::ANY.into(), on_entry).await
     }
 
     /// Like [`Self::lookup`], but reads only what can hold `names`, which must cover all keys.
@@ -42,11 +42,11 @@ impl KeyIndex {
         &self,
         keys: &[Key],
         names: &Names,
-        mut found: impl FnMut(Entry),
+        mut on_entry: impl FnMut(Entry),
     ) -> Result<()> {
         let present = |entry: Entry, _: &IndexRun| {
             if !entry.is_removal() {
-                found(entry);
+                on_entry(entry);
             }
         };
         self.newest(keys, names, present).await
@@ -57,7 +57,7 @@ impl KeyIndex {
         &self,
         keys: &[Key],
         names: &Names,
-        mut found: impl FnMut(Entry, &IndexRun),
+        mut on_entry: impl FnMut(Entry, &IndexRun),
     ) -> Result<()> {
         let runs: Vec<&RunReader> = self.within(names.ordinals).collect();
         let probes = self.overlaps_ranges(names.ordinals).then(|| names.probes(keys)).flatten();
@@ -77,7 +77,7 @@ impl KeyIndex {
             for (reader, entries) in group.iter().zip(results) {
                 for (position, entry) in entries {
                     if !std::mem::replace(&mut done[position], true) {
-                        found(entry, reader.run());
+                        on_entry(entry, reader.run());
                     }
                 }
             }

@@ -139,12 +139,12 @@ impl RunReader {
         if !done.contains(&false) {
             return Ok(Vec::new());
         }
-        let mut found = match self.v2() {
+        let mut entries = match self.v2() {
             Some(reader) => reader.find(keys, done).await?,
             None => self.v1().await?.find(keys, done).await?,
         };
-        found.iter_mut().for_each(|(position, _)| *position += start);
-        Ok(found)
+        entries.iter_mut().for_each(|(position, _)| *position += start);
+        Ok(entries)
     }
 
     /// Appends the next entries of a sorted run, or nothing at its end.

@@ -136,7 +136,7 @@ impl Lake {
         KeyIndex::open(&self.store, runs, &self.cache).await.unwrap()
     }
 
-    async fn found(&self, runs: &[IndexRun], keys: &[u32]) -> Vec<Entry> {
+    async fn entries_for(&self, runs: &[IndexRun], keys: &[u32]) -> Vec<Entry> {
         let keys: Vec<Key> = keys.iter().map(|n| key(*n)).collect();
         let mut out = Vec::new();
         self.index(runs).await.lookup(&keys, |e| out.push(e)).await.unwrap();

@@ -82,7 +82,7 @@ impl NetworkPolicy {
     async fn check_proxied(self, name: &str) -> io::Result<()> {
         let is_allowed = self == Self::Private
             || match tokio::net::lookup_host((name, 0)).await {
-                Ok(mut found) => found.all(|address| self.has(name, address.ip())),
+                Ok(mut addresses) => addresses.all(|address| self.has(name, address.ip())),
                 Err(_) => self.lists(name) || !is_local_name(name),
             };
         let refusal = || {
@@ -121,8 +121,8 @@ impl NetworkPolicy {
 
     /// Resolves a host name to its allowed addresses.
     async fn look_up(self, name: &str) -> io::Result<Vec<IpAddr>> {
-        let found = tokio::net::lookup_host((name, 0)).await?;
-        let allowed: Vec<IpAddr> = found.map(|a| a.ip()).filter(|ip| self.has(name, *ip)).collect();
+        let resolved = tokio::net::lookup_host((name, 0)).await?;
+        let allowed: Vec<IpAddr> = resolved.map(|a| a.ip()).filter(|ip| self.has(name, *ip)).collect();
         if allowed.is_empty() {
             return Err(io::Error::new(
                 io::ErrorKind::PermissionDenied,
@@ -169,8 +169,8 @@ impl Resolve for NetworkPolicy {
     fn resolve(&self, name: Name) -> Resolving {
         let reach = *self;
         Box::pin(async move {
-            let found = reach.addresses(name.as_str()).await?;
-            Ok(Box::new(found.into_iter().map(|ip| SocketAddr::new(ip, 0))) as Addrs)
+            let addresses = reach.addresses(name.as_str()).await?;
+            Ok(Box::new(addresses.into_iter().map(|ip| SocketAddr::new(ip, 0))) as Addrs)
         })
     }
 }

@@ -103,7 +103,7 @@ impl CheckedStore {
         }
         let bytes = match self.inner.get(sidecar).await {
             Err(Error::NotFound { .. }) => return Ok(None),
-            found => found?.bytes().await?,
+            response => response?.bytes().await?,
         };
         let Ok(Sidecar { sums, .. }) = Sidecar::decode(&bytes) else {
             suspect(sidecar.as_ref());
@@ -125,10 +125,10 @@ impl CheckedStore {
             let blocks = range.start / BLOCK * BLOCK..range.end.next_multiple_of(BLOCK);
             options.range = Some(GetRange::Bounded(blocks));
         }
-        let found = self.inner.get_opts(key, options).await?;
-        let meta = found.meta.clone();
-        let start = found.range.start;
-        let bytes = found.bytes().await?;
+        let response = self.inner.get_opts(key, options).await?;
+        let meta = response.meta.clone();
+        let start = response.range.start;
+        let bytes = response.bytes().await?;
         let verdict = match self.sums(&meta, sidecar).await? {
             Some(sums) if sums.length() != meta.size => Err(wrong_size(meta.size, sums.length())),
             Some(sums) => sums.verify(start, &bytes),
@@ -201,11 +201,11 @@ impl ObjectStore for CheckedStore {
             return self.get_with_sidecar(location, &sidecar, options).await;
         }
         let format = if options.range.is_none() { format_of(location.as_ref()) } else { None };
-        let found = self.inner.get_opts(location, options).await;
-        let found = found.map_err(|e| failed(location, e))?;
-        let Some(format) = format else { return Ok(found) };
-        let meta = found.meta.clone();
-        let bytes = found.bytes().await?;
+        let response = self.inner.get_opts(location, options).await;
+        let response = response.map_err(|e| failed(location, e))?;
+        let Some(format) = format else { return Ok(response) };
+        let meta = response.meta.clone();
+        let bytes = response.bytes().await?;
         format.verify(&bytes).map_err(|why| damaged(location, why))?;
         Ok(in_memory(meta, 0, bytes.slice(..format.unsealed_length(&bytes))))
     }

@@ -87,7 +87,7 @@ impl ClusterMarker {
     /// Checks that this incarnation owns the store. Returns `Fenced` after a restore elsewhere.
     #[boxed]
     pub async fn check(store: &Store, mine: &Self) -> Result<()> {
-        let found = Self::read(store).await?.ok_or_else(|| {
+        let stored = Self::read(store).await?.ok_or_else(|| {
             let message = format!(
                 "{store} has no {} (the cluster marker); check that the directory is mounted \
                  and that no other program deletes the store's objects",
@@ -95,26 +95,26 @@ impl ClusterMarker {
             );
             Error::new(ErrorCode::NotFound, message)
         })?;
-        if found.cluster_id != mine.cluster_id {
+        if stored.cluster_id != mine.cluster_id {
             return Err(Error::new(
                 ErrorCode::PermissionDenied,
                 format!(
                     "{store} belongs to cluster {}, but this is cluster {}; use a separate \
                      directory or prefix for each cluster",
-                    found.cluster_id, mine.cluster_id
+                    stored.cluster_id, mine.cluster_id
                 ),
             )
             .into());
         }
-        if found.incarnation != mine.incarnation {
+        if stored.incarnation != mine.incarnation {
             return Err(Error::new(
                 ErrorCode::Fenced,
                 format!(
                     "{store} is at incarnation {} of cluster {}, but this node is at {}: {}",
-                    found.incarnation,
-                    found.cluster_id,
+                    stored.incarnation,
+                    stored.cluster_id,
                     mine.incarnation,
-                    if found.incarnation > mine.incarnation {
+                    if stored.incarnation > mine.incarnation {
                         "the cluster was restored elsewhere; stop this node and replace its data directory"
                     } else {
                         "the restore did not update the cluster marker; complete it before \
@@ -132,7 +132,7 @@ impl ClusterMarker {
     pub async fn read_intact(store: &Store) -> Result<Option<Self>> {
         match Self::read(store).await {
             Err(e) if e.code() == ErrorCode::DataLoss => Ok(None),
-            found => found,
+            outcome => outcome,
         }
     }
 
@@ -140,37 +140,37 @@ impl ClusterMarker {
     /// least that of `to`. Of simultaneous restores, the last to claim a number keeps the store.
     #[boxed]
     pub async fn raise(store: &Store, to: &Self) -> Result<u64> {
-        if let Some(found) = Self::read_intact(store).await?
-            && (found.cluster_id != to.cluster_id || found.incarnation >= to.incarnation)
+        if let Some(stored) = Self::read_intact(store).await?
+            && (stored.cluster_id != to.cluster_id || stored.incarnation >= to.incarnation)
         {
             return Err(Error::new(
                     ErrorCode::Conflict,
                     format!(
                         "{store} is at incarnation {} of cluster {}; it cannot become incarnation {} of cluster {}",
-                        found.incarnation, found.cluster_id, to.incarnation, to.cluster_id
+                        stored.incarnation, stored.cluster_id, to.incarnation, to.cluster_id
                     ),
                 )
                 .into());
         }
-        let mut own = to.incarnation.max(last_claim(store).await? + 1);
+        let mut incarnation = to.incarnation.max(last_claim(store).await? + 1);
         let claim = |number: u64| format!("{}/{number}", paths::RESTORES);
-        while !store.put_if_absent(&claim(own), Bytes::from_static(b"claimed")).await? {
-            own += 1;
+        while !store.put_if_absent(&claim(incarnation), Bytes::from_static(b"claimed")).await? {
+            incarnation += 1;
         }
         // Not every store can replace an object conditionally, so a write that may have lowered
         // the marker is repeated with the later claim.
         let mut written = 0;
-        let mut last = own;
+        let mut last = incarnation;
         while last > written {
             written = last;
             store.put(paths::CLUSTER_MARKER, Self::new(to.cluster_id, written).encode()?).await?;
             last = last_claim(store).await?;
         }
-        if written > own {
+        if written > incarnation {
             let why = format!("another restore has taken {store} as incarnation {written}");
             return Err(Error::new(ErrorCode::Conflict, why).into());
         }
-        Ok(own)
+        Ok(incarnation)
     }
 }
 

@@ -21,18 +21,18 @@ use parking_lot::Mutex;
 #[derive(Debug)]
 pub struct OverlayStore {
     lake: Arc<dyn ObjectStore>,
-    own: PrefixStore<Arc<dyn ObjectStore>>,
+    scratch: PrefixStore<Arc<dyn ObjectStore>>,
     written: Mutex<HashSet<Path>>,
 }
 
 impl OverlayStore {
     /// Creates an overlay that writes under `prefix` in the same store.
     pub fn new(lake: Arc<dyn ObjectStore>, prefix: Path) -> Self {
-        Self { own: PrefixStore::new(Arc::clone(&lake), prefix), lake, written: Mutex::default() }
+        Self { scratch: PrefixStore::new(Arc::clone(&lake), prefix), lake, written: Mutex::default() }
     }
 
     fn holder(&self, location: &Path) -> &dyn ObjectStore {
-        if self.written.lock().contains(location) { &self.own } else { &self.lake }
+        if self.written.lock().contains(location) { &self.scratch } else { &self.lake }
     }
 
     fn unsupported(operation: &str) -> Error {
@@ -58,7 +58,7 @@ impl ObjectStore for OverlayStore {
         opts: PutOptions,
     ) -> Result<PutResult> {
         self.written.lock().insert(location.clone());
-        self.own.put_opts(location, payload, opts).await
+        self.scratch.put_opts(location, payload, opts).await
     }
 
     async fn put_multipart_opts(
@@ -67,7 +67,7 @@ impl ObjectStore for OverlayStore {
         opts: PutMultipartOptions,
     ) -> Result<Box<dyn MultipartUpload>> {
         self.written.lock().insert(location.clone());
-        self.own.put_multipart_opts(location, opts).await
+        self.scratch.put_multipart_opts(location, opts).await
     }
 
     async fn get_opts(&self, location: &Path, options: GetOptions) -> Result<GetResult> {
@@ -87,11 +87,11 @@ impl ObjectStore for OverlayStore {
     }
 
     fn list(&self, prefix: Option<&Path>) -> BoxStream<'static, Result<ObjectMeta>> {
-        self.own.list(prefix)
+        self.scratch.list(prefix)
     }
 
     async fn list_with_delimiter(&self, prefix: Option<&Path>) -> Result<ListResult> {
-        self.own.list_with_delimiter(prefix).await
+        self.scratch.list_with_delimiter(prefix).await
     }
 
     async fn copy_opts(&self, _: &Path, _: &Path, _: CopyOptions) -> Result<()> {

@@ -85,6 +85,6 @@ mod tests {
             join_all((0..20).map(|_| owner.check())).await
         };
         let (_, later) = join(join_all((0..20).map(|_| owner.check())), restore).await;
-        assert!(later.into_iter().all(|found| found.unwrap_err().code() == ErrorCode::Fenced));
+        assert!(later.into_iter().all(|outcome| outcome.unwrap_err().code() == ErrorCode::Fenced));
     }
 }

@@ -127,7 +127,7 @@ impl ObjectStore for RecentStore {
 
     async fn get_opts(&self, location: &Path, options: GetOptions) -> Result<GetResult> {
         match self.get(location, &options) {
-            Some(found) => Ok(found),
+            Some(cached) => Ok(cached),
             None => self.lake.get_opts(location, options).await,
         }
     }

@@ -152,8 +152,8 @@ fn accepts_alike(old: &Entity, new: &Entity) -> bool {
 
 /// Describes the entity's key and scope.
 fn identity(entity: &Entity) -> String {
-    let each = entity.list().map(|list| &list.each);
-    let all: Vec<String> = entity.key_paths().chain(each).map(ToString::to_string).collect();
+    let list_path = entity.list().map(|list| &list.each);
+    let all: Vec<String> = entity.key_paths().chain(list_path).map(ToString::to_string).collect();
     match entity.scope() {
         KeyScope::Path(scope) => format!("{} within {scope}", all.join(" and ")),
         KeyScope::Connector => all.join(" and "),

@@ -31,7 +31,7 @@ impl Nested {
             None if !name.is_empty() => {
                 Err(lakewright_proto::invalid("--nested must be json, columns or tables"))
             }
-            found => Ok(found),
+            decisions => Ok(decisions),
         }
     }
 }

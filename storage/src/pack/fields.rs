@@ -107,7 +107,7 @@ impl Validator<'_> {
     fn sql_type(&mut self, name: &str, kind: FieldType) -> Option<SqlType> {
         let is_list = kind.is_list();
         let kind = kind.element();
-        let found = SqlType::parse(name).filter(|found| match found {
+        let sql_type = SqlType::parse(name).filter(|parsed| match parsed {
             SqlType::SmallInt | SqlType::Integer => kind == FieldType::Int,
             SqlType::Numeric => matches!(kind, FieldType::Decimal { .. }),
             SqlType::Real => kind == FieldType::Float,
@@ -124,7 +124,7 @@ impl Validator<'_> {
             self.error("sql_type:", why);
         }
         // An edit of `type` overrides an inferred `sql_type`.
-        found
+        sql_type
     }
 
     /// Parses `table.column`. Existence is checked after all entities are read.
@@ -227,11 +227,11 @@ impl Validator<'_> {
     fn first_of(&mut self, f: &RawField, all: &[RawField]) -> Option<FirstOf> {
         let mut index = |name: &str, fits: fn(FieldType) -> bool, what: &str| {
             // `first_of` cannot be nested: it is computed in one pass, after the plain columns.
-            let found = all
+            let position = all
                 .iter()
                 .position(|o| o.name == name && o.first_of.is_none() && o.lookup.is_none());
-            let found = found.filter(|i| field_type(&all[*i].kind).is_some_and(fits));
-            if found.is_none() {
+            let fitting = position.filter(|i| field_type(&all[*i].kind).is_some_and(fits));
+            if fitting.is_none() {
                 self.error(
                     name,
                     format!(
@@ -241,7 +241,7 @@ impl Validator<'_> {
                     ),
                 );
             }
-            found
+            fitting
         };
         let text = |t| t == FieldType::Text;
         let mut choices = Vec::new();

@@ -41,13 +41,13 @@ impl Path {
 
     /// Converts a path in the record to one in the document of an element of `each`.
     #[must_use]
-    pub fn within(&self, each: &Self) -> Self {
-        let level = each.levels().into_iter().rfind(|level| self.0.starts_with(&level.0));
+    pub fn within(&self, list_path: &Self) -> Self {
+        let level = list_path.levels().into_iter().rfind(|level| self.0.starts_with(&level.0));
         let steps = level.map_or_else(
             || self.0.clone(),
             |level| [&[Segment::Field(level.element_member())], &self.0[level.0.len()..]].concat(),
         );
-        Self(steps, self.1.iter().map(|way| way.within(each)).collect())
+        Self(steps, self.1.iter().map(|way| way.within(list_path)).collect())
     }
 }
 
@@ -69,12 +69,12 @@ impl Entity {
     /// Returns the entity that reads this child's columns from the document of one element. That
     /// has the fields of the record, [`PARENT_KEY`], and the element and position of each level.
     pub fn of_elements(&self) -> Option<Self> {
-        let each = &self.list.as_ref()?.each;
-        let mut own = self.clone();
-        let levels = each.levels();
-        for field in &mut own.fields {
+        let list_path = &self.list.as_ref()?.each;
+        let mut relative = self.clone();
+        let levels = list_path.levels();
+        for field in &mut relative.fields {
             field.source = match field.source.clone() {
-                FieldSource::Path(path, how) => FieldSource::Path(path.within(each), how),
+                FieldSource::Path(path, how) => FieldSource::Path(path.within(list_path), how),
                 FieldSource::Link(link) => {
                     let name = match link {
                         Link::Position(depth) => levels.get(depth)?.position_member(),
@@ -85,16 +85,16 @@ impl Entity {
                 other => other,
             };
         }
-        for rule in &mut own.rules {
+        for rule in &mut relative.rules {
             if let RuleCheck::Absent(path, _)
             | RuleCheck::Matches(path, _)
             | RuleCheck::InCurrency(path, ..) = &mut rule.check
             {
-                *path = path.within(each);
+                *path = path.within(list_path);
             }
         }
         Some(Self {
-            known: self.known.iter().map(|path| path.within(each)).collect(),
+            known: self.known.iter().map(|path| path.within(list_path)).collect(),
             key: member(PARENT_KEY.to_owned()),
             key_and: Vec::new(),
             is_per_record: false,
@@ -107,7 +107,7 @@ impl Entity {
             operation: None,
             only: None,
             list: None,
-            ..own
+            ..relative
         })
     }
 

@@ -36,14 +36,14 @@ impl Validator<'_> {
                 );
                 continue;
             }
-            for ours in l.steps[0].on.values() {
+            for join_column in l.steps[0].on.values() {
                 let text = |f: &&RawField| {
-                    f.name == *ours
+                    f.name == *join_column
                         && f.lookup.is_none()
                         && field_type(&f.kind) == Some(FieldType::Text)
                 };
                 if !fields.iter().any(|f| text(&f)) {
-                    self.error(ours, format!("lookup {:?} joins on {ours:?}, which must be a string column read from \
+                    self.error(join_column, format!("lookup {:?} joins on {join_column:?}, which must be a string column read from \
                      the record", l.name));
                 }
             }
@@ -145,19 +145,19 @@ impl Validator<'_> {
                     } else if step.table != entity.table
                         && depends_on(entities, &step.table, &entity.table, &mut Vec::new())
                     {
-                        let own = &entity.table;
+                        let entity_table = &entity.table;
                         let other = &step.table;
                         let why = format!(
-                            "circular lookup: {other:?} also depends on {own:?}; remove one of \
+                            "circular lookup: {other:?} also depends on {entity_table:?}; remove one of \
                              the lookups"
                         );
                         self.error("table:", why);
                     }
                     let before = k.checked_sub(1).map(|k| &lookup.steps[k].table);
-                    let theirs = step.on.iter().map(|(theirs, _)| (&step.table, theirs));
-                    let ours =
-                        step.on.iter().filter_map(|(_, ours)| before.map(|table| (table, ours)));
-                    for (table, name) in theirs.chain(ours) {
+                    let joined_columns = step.on.iter().map(|(joined_column, _)| (&step.table, joined_column));
+                    let earlier_columns =
+                        step.on.iter().filter_map(|(_, earlier_column)| before.map(|table| (table, earlier_column)));
+                    for (table, name) in joined_columns.chain(earlier_columns) {
                         match column(table, name) {
                             Some(f) if f.kind == FieldType::Text => {
                                 self.reject_nested_lookup(table, f, name)
@@ -192,19 +192,19 @@ impl Validator<'_> {
                 }
             }
             for (j, field) in entity.fields.iter().enumerate() {
-                let FieldSource::Lookup(name, theirs) = &field.source else { continue };
+                let FieldSource::Lookup(name, taken) = &field.source else { continue };
                 self.at = (i, "fields", j);
                 let Some(lookup) = entity.lookups.iter().find(|l| l.name == *name) else {
                     self.error("lookup:", format!("the entity has no lookup {name:?}"));
                     continue;
                 };
                 let last = lookup.steps.last().map_or("", |s| s.table.as_str());
-                match column(last, theirs) {
+                match column(last, taken) {
                     Some(f) if f.kind == field.kind && !f.payload && !f.kind.is_list() => {
                         self.reject_nested_lookup(last, f, "lookup:");
                     }
                     _ => self
-                        .error("lookup:", format!("the pack has no scalar column {last}.{theirs} with the same type as {:?}", field.name)),
+                        .error("lookup:", format!("the pack has no scalar column {last}.{taken} with the same type as {:?}", field.name)),
                 }
             }
         }
@@ -307,10 +307,10 @@ entities:
             parse(&ORDERS.replace("lookup: region.name", "lookup: region.name, from: $.region"))
                 .unwrap();
         let order = &pack.entities()[2];
-        let own = order.of_record("region").unwrap();
-        assert_eq!((own.name.as_str(), own.display_name()), ("_record_region", "region"));
+        let record_field = order.of_record("region").unwrap();
+        assert_eq!((record_field.name.as_str(), record_field.display_name()), ("_record_region", "region"));
         assert!(
-            matches!(&own.source, FieldSource::Path(path, _) if path.to_string() == "$.region")
+            matches!(&record_field.source, FieldSource::Path(path, _) if path.to_string() == "$.region")
         );
         assert!(
             matches!(order.fields()[2].source, FieldSource::Lookup(..))
@@ -321,20 +321,20 @@ entities:
     #[test]
     fn rejects_circular_and_nested_lookups() {
         let tags = "      - {name: tags, type: list<string>, from: '$.tags[*]'}\n";
-        let own = "      - {name: place, type: string, lookup: place.name}
+        let chained_lookup = "      - {name: place, type: string, lookup: place.name}
     lookups:
       - name: place
         steps:
           - {table: region, on: {region_no: region_no}}\n";
-        let chain = ORDERS.replace(tags, own);
+        let chain = ORDERS.replace(tags, chained_lookup);
         assert!(parse(&chain).is_ok(), "orders read no lookup column of customers");
         let back = "{table: shop_order, on: {order_no: region_no}}";
-        let circle = own.replace("{table: region, on: {region_no: region_no}}", back);
+        let circle = chained_lookup.replace("{table: region, on: {region_no: region_no}}", back);
         let circle = circle.replace("place.name", "place.customer");
         let message = errors(&[(tags, &circle)]);
         assert!(message.contains("also depends on \"customer\""), "{message}");
         assert_snapshot!(errors(&[
-            (tags, own),
+            (tags, chained_lookup),
             ("lookup: region.name", "lookup: region.place"),
             ("          - {table: region, on: {region_no: region_no}}\n        latest: opened\n", ""),
         ]), @r#"

@@ -24,27 +24,27 @@ pub fn source_path(field: &FieldDef) -> Option<&Path> {
 }
 
 /// Returns the paths that an entity, or another of the same stream, marks.
-pub fn marked_paths<'a>(pack: &'a Pack, own: &Entity) -> Vec<&'a Path> {
+pub fn marked_paths<'a>(pack: &'a Pack, target: &Entity) -> Vec<&'a Path> {
     let siblings = pack.entities().iter().filter(|other| {
-        other.table() == own.table() || other.streams().iter().any(|s| own.streams().contains(s))
+        other.table() == target.table() || other.streams().iter().any(|s| target.streams().contains(s))
     });
     siblings.flat_map(Entity::fields).filter(|field| field.pii).filter_map(source_path).collect()
 }
 
 /// Returns the table and name of each column from which one is computed.
 pub fn inputs<'a>(entity: &'a Entity, field: &'a FieldDef) -> Vec<(&'a str, &'a str)> {
-    let own = |field: &'a FieldDef| (entity.table(), field.name.as_str());
+    let qualified = |field: &'a FieldDef| (entity.table(), field.name.as_str());
     match &field.source {
         FieldSource::FirstOf(first) => {
             let choices = first.choices.iter();
             let used = choices.flat_map(|c| [Some(c.field), c.times.as_ref().map(|t| t.field)]);
-            used.filter_map(|at| entity.fields().get(at?)).map(own).collect()
+            used.filter_map(|at| entity.fields().get(at?)).map(qualified).collect()
         }
         FieldSource::Lookup(name, taken) => {
             let lookup = entity.lookups().iter().find(|lookup| lookup.name == *name);
             let last = lookup.and_then(|lookup| lookup.steps.last());
-            let found = last.map(|step| (step.table.as_str(), taken.as_str()));
-            found.into_iter().chain(entity.of_record(&field.name).map(own)).collect()
+            let looked_up = last.map(|step| (step.table.as_str(), taken.as_str()));
+            looked_up.into_iter().chain(entity.of_record(&field.name).map(qualified)).collect()
         }
         _ => Vec::new(),
     }
@@ -144,9 +144,9 @@ entities:
             ("$.card.mail", "$.mail", "mail"),
             ("$.card}", "$.badge}", "card"),
         ] {
-            let found =
+            let lost_fields =
                 lost(&old, &old.entities()[0], &parse(&PEOPLE.replace(from, to))?, "member");
-            assert_eq!(String::from_iter(found.iter().map(|f| f.name.as_str())), expected, "{to}");
+            assert_eq!(String::from_iter(lost_fields.iter().map(|f| f.name.as_str())), expected, "{to}");
         }
         Ok(())
     }

@@ -341,10 +341,10 @@ mod tests {
     #[test]
     fn reports_errors_with_their_location() {
         let errors = |yaml: &str, sql: &str| parse(&files(yaml, sql)).unwrap_err();
-        let one = "marts:\n  - {name: a, description: d, sql: marts/a.sql}\n";
-        assert!(errors(one, "SELECT 1; SELECT 2")[0].message.contains("2 statements"));
-        assert!(errors(one, "SELEC 1")[0].message.contains("marts/a.sql"));
-        assert_eq!(errors(one, "SELEC 1")[0].line, 2);
+        let single_mart = "marts:\n  - {name: a, description: d, sql: marts/a.sql}\n";
+        assert!(errors(single_mart, "SELECT 1; SELECT 2")[0].message.contains("2 statements"));
+        assert!(errors(single_mart, "SELEC 1")[0].message.contains("marts/a.sql"));
+        assert_eq!(errors(single_mart, "SELEC 1")[0].line, 2);
         assert!(
             errors("marts:\n  - {name: a, description: d, sql: b.sql}\n", "")[0]
                 .message

@@ -27,24 +27,24 @@ impl Validator<'_> {
             }
         };
         let mut index = |name: &str| {
-            let found = fields.iter().position(|f| f.name == name);
-            if found.is_none() {
+            let position = fields.iter().position(|f| f.name == name);
+            if position.is_none() {
                 self.error(name, format!("rule {:?} references unknown column {name:?}", r.name));
             }
-            if found.is_some_and(|i| fields[i].lookup.is_some()) {
+            if position.is_some_and(|i| fields[i].lookup.is_some()) {
                 // Rules see one record, but lookup values change independently of it.
                 self.error(
                     name,
                     format!("rule {:?} cannot reference lookup column {name:?}", r.name),
                 );
             }
-            found
+            position
         };
         let check = match (kind, &r.required, &r.matches, &r.field, &r.is, &r.max_age) {
             (RuleKind::Schema, Some(required), None, None, None, None) if r.path.is_none() => {
                 // Resolve all columns first, so that every missing one is reported.
-                let found: Vec<Option<usize>> = required.iter().map(|n| index(n)).collect();
-                RuleCheck::Required(found.into_iter().collect::<Option<_>>()?)
+                let positions: Vec<Option<usize>> = required.iter().map(|n| index(n)).collect();
+                RuleCheck::Required(positions.into_iter().collect::<Option<_>>()?)
             }
             (RuleKind::Schema, None, None, currency, Some(is), None)
                 if (is == "in_currency" || is == "absent" && currency.is_none())

@@ -163,8 +163,8 @@ impl Settings {
 
     fn default_of(&self, name: &str) -> Result<&Setting, Error> {
         self.defaults.get(name).ok_or_else(|| {
-            let known: Vec<&str> = self.defaults.keys().map(String::as_str).collect();
-            invalid(format!("the pack has no setting {name}{}", suggestion(name, &known)))
+            let names: Vec<&str> = self.defaults.keys().map(String::as_str).collect();
+            invalid(format!("the pack has no setting {name}{}", suggestion(name, &names)))
         })
     }
 

@@ -106,7 +106,7 @@ impl Run {
     fn of_integers(values: &[i64]) -> Option<Self> {
         let first = u64::try_from(values[0]).ok()?;
         let end = values[0].checked_add(values.len() as i64)?;
-        let counts = values.iter().zip(values[0]..end).all(|(own, expected)| *own == expected);
+        let counts = values.iter().zip(values[0]..end).all(|(value, expected)| *value == expected);
         counts.then_some(Self { template: None, numbers: first..end as u64 })
     }
 
@@ -114,7 +114,7 @@ impl Run {
         let first = Some(texts.value(0)).filter(|first| first.len() <= MAX_TEXT)?;
         // The number ends with the last byte in which two neighbours differ.
         let pairs = first.bytes().rev().zip(texts.value(1).bytes().rev());
-        let end = first.len() - pairs.take_while(|(own, next)| own == next).count();
+        let end = first.len() - pairs.take_while(|(value, next)| value == next).count();
         let (head, suffix) = first.split_at_checked(end)?;
         let (prefix, digits) =
             head.split_at(head.trim_end_matches(|c: char| c.is_ascii_digit()).len());
@@ -200,8 +200,8 @@ impl Run {
     }
 
     fn page(&self, is_nullable: bool) -> Result<CompressedPage> {
-        let found = RECENT.try_get_with((self.clone(), is_nullable), || self.compress(is_nullable));
-        let (buf, size) = found.map_err(|e| StorageError::corrupt("a page", e.to_string()))?;
+        let compressed = RECENT.try_get_with((self.clone(), is_nullable), || self.compress(is_nullable));
+        let (buf, size) = compressed.map_err(|e| StorageError::corrupt("a page", e.to_string()))?;
         let page = Page::DataPage {
             buf,
             num_values: self.rows() as u32,

@@ -119,7 +119,7 @@ impl Footer {
 
     /// Decodes the footer of the file at `path`.
     pub fn decode(path: &str, metadata: Option<&Vec<KeyValue>>) -> Result<Self> {
-        let ours: Vec<(&str, &str)> = metadata
+        let entries: Vec<(&str, &str)> = metadata
             .into_iter()
             .flatten()
             .filter_map(|kv| {
@@ -127,7 +127,7 @@ impl Footer {
             })
             .collect();
         let bad = |why: String| StorageError::corrupt(path, why);
-        let find = |key: &str| ours.iter().find(|(k, _)| *k == key).map(|(_, v)| *v);
+        let find = |key: &str| entries.iter().find(|(k, _)| *k == key).map(|(_, v)| *v);
         let get = |key: &str| {
             find(key).ok_or_else(|| {
                 bad(format!("its footer has no {PREFIX}{key}; it was not written by Lakewright"))
@@ -139,7 +139,7 @@ impl Footer {
                 "its footer has format {format}, this build reads {FOOTER_FORMAT}"
             )));
         }
-        let sum = checksum(ours.iter().filter(|(k, _)| *k != "crc32").copied());
+        let sum = checksum(entries.iter().filter(|(k, _)| *k != "crc32").copied());
         if get("crc32")? != format!("{sum:08x}") {
             return Err(bad("its footer's checksum does not match".to_owned()));
         }

@@ -87,12 +87,12 @@ impl Input {
     #[boxed]
     pub async fn metadata(
         &self,
-        known: Option<ParquetMetaData>,
+        cached_footer: Option<ParquetMetaData>,
         index: PageIndexPolicy,
     ) -> Result<Arc<ParquetMetaData>> {
         let mut input = self.clone();
         let invalid = |e: ParquetError| self.damaged(e);
-        let footer = match known {
+        let footer = match cached_footer {
             Some(footer) => footer,
             None => ParquetMetaDataReader::new().parse_and_finish(&self.tail).map_err(invalid)?,
         };
@@ -114,12 +114,12 @@ impl Input {
         }
         let spans = self.spans(ranges);
         let tail_at = self.size - self.tail.len() as u64;
-        let (absent, held) = spans.split_at(spans.partition_point(|span| span.start < tail_at));
+        let (absent, in_tail) = spans.split_at(spans.partition_point(|span| span.start < tail_at));
         let mut parts = match absent.is_empty() {
             true => Vec::new(),
             false => exact::read(self.store.as_ref(), &self.path, absent).await?,
         };
-        parts.extend(held.iter().map(|span| slice(&self.tail, tail_at, span)));
+        parts.extend(in_tail.iter().map(|span| slice(&self.tail, tail_at, span)));
         if let Some(sums) = &self.sums {
             for (span, part) in spans.iter().zip(&parts) {
                 sums.verify(span.start, part).map_err(corrupt)?;

@@ -147,8 +147,8 @@ mod tests {
             for (policy, skip) in [(PageIndexPolicy::Skip, 0), (PageIndexPolicy::Required, 20_900)]
             {
                 let reader = open(&file, policy).with_batch_size(ROWS).with_offset(skip);
-                let found = reader.build().unwrap().next().unwrap().unwrap();
-                assert_eq!(found, nullable.slice(skip, ROWS - skip));
+                let decoded = reader.build().unwrap().next().unwrap().unwrap();
+                assert_eq!(decoded, nullable.slice(skip, ROWS - skip));
             }
             let new = only_chunk(&file);
             assert_eq!(new.close.metadata.statistics(), old.close.metadata.statistics());

@@ -114,24 +114,24 @@ impl Pages {
     /// Fails if a page is corrupt or an index is out of range.
     pub fn texts(&self, places: &[u32]) -> Result<StringViewArray> {
         let mut texts = StringViewBuilder::with_capacity(places.len());
-        let mut found = Vec::with_capacity(self.rows as usize);
+        let mut spans = Vec::with_capacity(self.rows as usize);
         for page in &self.pages {
             let plain = zstd::bulk::decompress(&page.bytes, page.plain)
                 .map_err(|e| StorageError::io("decompressing a page", e))?;
             let mut rest = plain.as_slice();
             let mut at = 0;
-            let first = found.len();
+            let first = spans.len();
             while rest.len() >= LENGTH {
                 let length = rest.get_u32_le();
                 rest = rest.get(length as usize..).ok_or_else(damaged)?;
-                found.push((0, at + LENGTH as u32, length));
+                spans.push((0, at + LENGTH as u32, length));
                 at += LENGTH as u32 + length;
             }
             let block = texts.append_block(Buffer::from_vec(plain));
-            found[first..].iter_mut().for_each(|text| text.0 = block);
+            spans[first..].iter_mut().for_each(|text| text.0 = block);
         }
         for place in places {
-            let (block, at, length) = found.get(*place as usize).ok_or_else(damaged)?;
+            let (block, at, length) = spans.get(*place as usize).ok_or_else(damaged)?;
             texts.try_append_view(*block, *at, *length)?;
         }
         Ok(texts.finish())
@@ -307,8 +307,8 @@ mod tests {
             prop_assert_eq!(there.rows() as usize, texts.len());
             let places: Vec<u32> = (0..there.rows()).filter(|at| at % 3 != 1).collect();
             let some: Vec<&str> = places.iter().map(|at| texts[*at as usize].as_str()).collect();
-            let found = there.texts(&places).unwrap();
-            prop_assert_eq!(found.iter().flatten().collect::<Vec<_>>(), some);
+            let decoded = there.texts(&places).unwrap();
+            prop_assert_eq!(decoded.iter().flatten().collect::<Vec<_>>(), some);
             prop_assert!(there.texts(&[there.rows()]).is_err(), "there is no such record");
             let mut short = Pages::default();
             pages.wire_pages().for_each(|sheet| short.push(WirePage { bytes: sheet.bytes.slice(..sheet.bytes.len() - 1), ..sheet }));

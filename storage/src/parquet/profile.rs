@@ -298,17 +298,17 @@ mod tests {
         let profile =
             Profile::Silver { time_column: "_partition_at".into(), raw: Vec::new(), compacted };
         let properties = profile.properties(rows).unwrap();
-        let mut found = Vec::new();
+        let mut profiles = Vec::new();
         for field in rows.schema().fields() {
             let path = ColumnPath::from(field.name().as_str());
             if properties.dictionary_enabled(&path) {
-                found.push((
+                profiles.push((
                     field.name().clone(),
                     properties.column_dictionary_page_size_limit(&path),
                 ));
             }
         }
-        found
+        profiles
     }
 
     #[test]

@@ -129,13 +129,13 @@ impl FileReader {
             )
         };
         let rows = meta.row_groups().get(group).ok_or_else(missing)?;
-        let found: Vec<_> = columns
+        let chunks_metadata: Vec<_> = columns
             .iter()
             .map(|c| rows.columns().get(*c))
             .collect::<Option<_>>()
             .ok_or_else(missing)?;
         let ranges: Vec<Range<u64>> =
-            found.iter().map(|c| c.byte_range()).map(|(at, len)| at..at + len).collect();
+            chunks_metadata.iter().map(|c| c.byte_range()).map(|(at, len)| at..at + len).collect();
         let bytes = self.input.read(&ranges).await?;
         let chunk = |((column, place), (range, bytes)): (
             (&usize, &ColumnChunkMetaData),
@@ -152,7 +152,7 @@ impl FileReader {
                 offset_index: meta.offset_index().and_then(|i| i.get(group)?.get(*column)).cloned(),
             },
         };
-        Ok(columns.iter().zip(found).zip(ranges.into_iter().zip(bytes)).map(chunk).collect())
+        Ok(columns.iter().zip(chunks_metadata).zip(ranges.into_iter().zip(bytes)).map(chunk).collect())
     }
 
     /// Reads the rows whose `_offset` is in the range, in file order.
@@ -258,15 +258,15 @@ impl FileReader {
         let mut hits = Vec::<Range<usize>>::new();
         let mut seen = 0;
         while let Some(batch) = tested.try_next().await? {
-            let found = batch.columns().first().and_then(test).ok_or_else(|| {
+            let tested = batch.columns().first().and_then(test).ok_or_else(|| {
                 StorageError::corrupt(&self.path, format!("it has no valid column {column}"))
             })?;
-            let (found, nulls) = found.into_parts();
-            let found = match nulls {
-                Some(nulls) => &found & nulls.inner(),
-                None => found,
+            let (bits, nulls) = tested.into_parts();
+            let matching = match nulls {
+                Some(nulls) => &bits & nulls.inner(),
+                None => bits,
             };
-            hits.extend(found.set_slices().map(|(start, end)| seen + start..seen + end));
+            hits.extend(matching.set_slices().map(|(start, end)| seen + start..seen + end));
             seen += batch.num_rows();
         }
         if seen != candidates.iter().map(Range::len).sum::<usize>() {

@@ -20,9 +20,9 @@ pub fn repeated(text: &str, rows: usize) -> StringArray {
 
 /// Returns whether a column is part of a shared one, so that it is known to be constant.
 pub(super) fn is_shared(column: &StringArray) -> bool {
-    let has_it = |own: &StringArray| {
-        own.values().ptr_eq(column.values())
-            && own.value_offsets().as_ptr_range().contains(&column.value_offsets().as_ptr())
+    let has_it = |cached: &StringArray| {
+        cached.values().ptr_eq(column.values())
+            && cached.value_offsets().as_ptr_range().contains(&column.value_offsets().as_ptr())
     };
     column.len() >= MIN_ROWS && RECENT.0.lock().iter().any(has_it)
 }
@@ -38,7 +38,7 @@ impl Cache {
         }
         // Memory budgets count the whole buffer of a slice, so it must not be much longer.
         let lengths = rows..=rows + rows / 4;
-        let fits = |own: &&StringArray| lengths.contains(&own.len()) && own.value(0) == text;
+        let fits = |cached: &&StringArray| lengths.contains(&cached.len()) && cached.value(0) == text;
         if let Some(column) = self.0.lock().iter().find(fits) {
             return column.slice(0, rows);
         }
@@ -46,8 +46,8 @@ impl Cache {
         let mut columns = self.0.lock();
         let mut bytes = 0;
         columns.push_front(column.clone());
-        columns.retain(|own| {
-            bytes += own.get_buffer_memory_size();
+        columns.retain(|cached| {
+            bytes += cached.get_buffer_memory_size();
             bytes <= BUDGET
         });
         column.slice(0, rows)
@@ -83,7 +83,7 @@ mod tests {
         for number in 0..10 {
             cache.column(&format!("{number:1000}"), MIN_ROWS);
         }
-        let bytes: usize = cache.0.lock().iter().map(|own| own.values().len()).sum();
+        let bytes: usize = cache.0.lock().iter().map(|cached| cached.values().len()).sum();
         assert!((BUDGET / 2..=BUDGET).contains(&bytes), "{bytes}");
     }
 }

@@ -195,12 +195,12 @@ mod tests {
         .unwrap();
         let mut summaries = Summaries::of(&batch.schema());
         (0..40).for_each(|i| summaries.add(&batch.slice(i * 10_000, 10_000)));
-        let found = summaries.finish(400_000);
+        let columns = summaries.finish(400_000);
         for (i, expected) in [400_000, 100_000, 7].into_iter().enumerate() {
-            assert!(found[i].distinct.abs_diff(expected) <= expected / 5, "{found:?}");
+            assert!(columns[i].distinct.abs_diff(expected) <= expected / 5, "{columns:?}");
         }
-        assert_eq!(found[0].bounds_as(&DataType::Int64), Some((-1_024, 399_359)));
-        assert_eq!(found[2].bounds_as(&DataType::Int64), Some((0, 6)));
-        assert_eq!(found[2].bounds_as(&DataType::Decimal128(20, 2)), None);
+        assert_eq!(columns[0].bounds_as(&DataType::Int64), Some((-1_024, 399_359)));
+        assert_eq!(columns[2].bounds_as(&DataType::Int64), Some((0, 6)));
+        assert_eq!(columns[2].bounds_as(&DataType::Decimal128(20, 2)), None);
     }
 }

@@ -133,8 +133,8 @@ async fn written_files_read_back_with_their_footer() {
         offsets_of(r.read_offsets(&[3, 100, 4195, 10_099, 99_999], None).await.unwrap()).await,
         [100, 4195, 10_099]
     );
-    let one = r.stream(Some(&["_offset"])).unwrap().try_collect::<Vec<_>>().await.unwrap();
-    assert_eq!(one[0].num_columns(), 1);
+    let projected = r.stream(Some(&["_offset"])).unwrap().try_collect::<Vec<_>>().await.unwrap();
+    assert_eq!(projected[0].num_columns(), 1);
 }
 
 #[tokio::test]

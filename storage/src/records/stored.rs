@@ -84,18 +84,18 @@ impl RecordColumns {
     pub fn to_bronze(
         &self,
         bronze: &Schema,
-        mut own: Vec<ArrayRef>,
+        mut leading: Vec<ArrayRef>,
     ) -> Result<RecordBatch, ArrowError> {
         let mut fields = bronze.fields().to_vec();
         let payload = fields.last_mut().ok_or_else(|| invalid("no columns"))?;
         *payload = Arc::new(payload.as_ref().clone().with_nullable(true));
-        own.push(new_null_array(payload.data_type(), self.rows().num_rows()));
+        leading.push(new_null_array(payload.data_type(), self.rows().num_rows()));
         let mut names = HashSet::new();
         let mut ids = HashSet::new();
         let members = self.rows().schema_ref().fields().iter();
         fields.extend(members.map(|member| member_column(member, &mut names, &mut ids)));
-        own.extend(self.rows().columns().iter().cloned());
-        RecordBatch::try_new(Arc::new(Schema::new(fields)), own)
+        leading.extend(self.rows().columns().iter().cloned());
+        RecordBatch::try_new(Arc::new(Schema::new(fields)), leading)
     }
 
     /// Returns the member columns of Bronze rows, if they have any.

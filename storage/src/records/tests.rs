@@ -156,30 +156,30 @@ fn a_decimal_beyond_its_declared_precision_keeps_every_digit() {
 
 #[test]
 fn long_names_are_shortened_only_in_the_file() {
-    let one: ArrayRef = Arc::new(Int64Array::from(vec![1]));
+    let ones: ArrayRef = Arc::new(Int64Array::from(vec![1]));
     let first = "語".repeat(100);
     let second = format!("{first}2");
-    let stored = bronze(&flat(&batch([(&first, Arc::clone(&one)), (&second, one)])));
+    let stored = bronze(&flat(&batch([(&first, Arc::clone(&ones)), (&second, ones)])));
     assert!(stored.schema_ref().fields().iter().all(|field| field.name().len() <= 255));
     assert_eq!(payloads(&stored), [format!(r#"{{"{first}":1,"{second}":1}}"#)]);
 }
 
 #[test]
 fn nested_rows_and_repeated_names_are_not_flat() {
-    let one: ArrayRef = Arc::new(Int64Array::from(vec![1]));
-    let list = cast(&one, &DataType::new_list(DataType::Int64, true)).unwrap();
+    let ones: ArrayRef = Arc::new(Int64Array::from(vec![1]));
+    let list = cast(&ones, &DataType::new_list(DataType::Int64, true)).unwrap();
     assert_eq!(RecordColumns::from_arrow(&batch([("a", list)]), None), None);
-    let twice = batch([("a", Arc::clone(&one)), ("a", one)]);
+    let twice = batch([("a", Arc::clone(&ones)), ("a", ones)]);
     assert_eq!(RecordColumns::from_arrow(&twice, None), None);
 }
 
 #[test]
 fn a_file_holds_other_records_as_payloads() {
-    let own = bronze(&flat(&batch([("a", Arc::new(Int64Array::from(vec![None, Some(1)])))])));
+    let typed = bronze(&flat(&batch([("a", Arc::new(Int64Array::from(vec![None, Some(1)])))])));
     let other = bronze(&flat(&batch([("a", Arc::new(StringArray::from(vec!["x"])))])));
     let bytes = batch([("payload", Arc::new(BinaryArray::from_vec(vec![b"", b"1,2"])))]);
-    let file = own.schema();
-    let parts = [own, other, bytes].map(|rows| conform(rows, &file).unwrap());
+    let file = typed.schema();
+    let parts = [typed, other, bytes].map(|rows| conform(rows, &file).unwrap());
     let all = arrow::compute::concat_batches(&file, &parts).unwrap();
     assert_eq!(all["payload"].null_count(), 2);
     assert_eq!(payloads(&all), [r#"{"a":null}"#, r#"{"a":1}"#, r#"{"a":"x"}"#, "", "1,2"]);

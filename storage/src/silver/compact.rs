@@ -236,7 +236,7 @@ impl Step<'_> {
         let mut entries = Vec::new();
         // What a range run had goes to a newer one. Each has its position in `moves`.
         let mut ranged: Vec<(usize, &Arc<Series>, RangeRow)> = Vec::new();
-        let found = |entry: Entry, run: &IndexRun| {
+        let on_entry = |entry: Entry, run: &IndexRun| {
             let Ok(at) = keys.binary_search(&entry.key) else { return };
             let Move { from, to: (number, row), numbered, .. } = &moves[at];
             let file = ids[*number as usize];
@@ -249,7 +249,7 @@ impl Step<'_> {
             }
         };
         let index = KeyIndex::open(&context.store, &state.index, &context.blocks).await?;
-        index.newest(&keys, &names, found).await?;
+        index.newest(&keys, &names, on_entry).await?;
         if !context.fills_range_run(ranged.len() as u64) {
             entries.extend(ranged.drain(..).map(|(at, _, row)| row.entry(keys[at])));
         }

@@ -45,13 +45,13 @@ pub struct KeyStretch {
 impl KeyStretch {
     /// Returns `None` unless the batches have rows, and all their keys form one stretch.
     pub fn of(batches: &[MergeBatch]) -> Option<Self> {
-        let mut found: Option<(&str, Self)> = None;
+        let mut span: Option<(&str, Self)> = None;
         for batch in batches {
             let names = NameColumns::of(&batch.rows);
             for row in 0..batch.rows.num_rows() {
                 let KeyParts { prefix, number, .. } = KeyParts::of(names.texts(row)?.1);
-                match &mut found {
-                    Some((own, keys)) if *own == prefix && keys.last < number => {
+                match &mut span {
+                    Some((span_prefix, keys)) if *span_prefix == prefix && keys.last < number => {
                         keys.last = number;
                         keys.rows += 1;
                     }
@@ -59,12 +59,12 @@ impl KeyStretch {
                     None => {
                         let prefix_hash = xxh3_64(prefix.as_bytes());
                         let keys = Self { prefix_hash, first: number, last: number, rows: 1 };
-                        found = Some((prefix, keys));
+                        span = Some((prefix, keys));
                     }
                 }
             }
         }
-        found.map(|(_, keys)| keys)
+        span.map(|(_, keys)| keys)
     }
 
     /// Returns false if no key can be in both.

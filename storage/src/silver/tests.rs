@@ -170,7 +170,7 @@ fn apply(rows: &mut BTreeMap<String, Known>, offset: u64, op: &Op, counts: &mut 
     let partition = partition(offset);
     let key = format!("k{}", op.key);
     let Some(old) = rows.get_mut(&key) else {
-        let known = Known {
+        let expected_row = Known {
             version: op.version,
             content: op.content,
             live: !op.delete,
@@ -181,7 +181,7 @@ fn apply(rows: &mut BTreeMap<String, Known>, offset: u64, op: &Op, counts: &mut 
         } else {
             counts.inserted += 1;
         }
-        rows.insert(key, known);
+        rows.insert(key, expected_row);
         return;
     };
     match (old.live, op.delete) {

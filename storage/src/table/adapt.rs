@@ -111,7 +111,7 @@ pub fn align(stored: &Schema, table: &Schema) -> Schema {
     let sources: Vec<_> = table.fields().iter().map(|f| source_of(stored, table, f)).collect();
     for (at, field) in fields.iter_mut().enumerate() {
         let name = match sources.iter().position(|source| *source == Some(at)) {
-            Some(own) => table.field(own).name().clone(),
+            Some(position) => table.field(position).name().clone(),
             None if table.fields().find(field.name()).is_some() => {
                 format!("{} (dropped)", field.name())
             }
@@ -250,10 +250,10 @@ mod tests {
         let batch = RecordBatch::try_new(Arc::new(Schema::new(stored)), values).unwrap();
         let table = [(1_000, "c"), (1_002, "a"), (1_003, "b")]
             .map(|(id, name)| column(id, name, DataType::Int64, true));
-        let found = adapt(&batch, &Arc::new(Schema::new(table.to_vec()))).unwrap();
+        let adapted = adapt(&batch, &Arc::new(Schema::new(table.to_vec()))).unwrap();
         let expected = [[Some(7), None], [None, None], [None, Some(3)]];
         assert_eq!(
-            found.columns(),
+            adapted.columns(),
             expected.map(|c| Arc::new(Int64Array::from(c.to_vec())) as ArrayRef)
         );
     }

@@ -62,7 +62,7 @@ pub fn evolve(old: &Schema, last_id: i32, wanted: &Schema, empty: bool) -> Evolu
     for field in wanted.fields() {
         let name = field.name();
         let id = match (old.field_with_name(name).ok(), id_of(field)) {
-            (_, Some(own)) if own < FIRST_FIELD_ID => own,
+            (_, Some(system_id)) if system_id < FIRST_FIELD_ID => system_id,
             (Some(existing), _) if same_type(existing, field) => {
                 id_of(existing).unwrap_or_default()
             }
@@ -114,7 +114,7 @@ pub fn with_dates(mut field: Field, dates: bool) -> Field {
 
 /// Returns a change table's schema, using the IDs of `table` and keeping the columns of `old`.
 pub fn follow(old: Option<&Schema>, wanted: &Schema, table: &Schema) -> Schema {
-    let own = |field: &Field| {
+    let assigned_id = |field: &Field| {
         table
             .field_with_name(field.name())
             .ok()
@@ -124,7 +124,7 @@ pub fn follow(old: Option<&Schema>, wanted: &Schema, table: &Schema) -> Schema {
     };
     let dated = |field: &Field| table.field_with_name(field.name()).is_ok_and(has_dates);
     let mut fields: Vec<Field> =
-        wanted.fields().iter().map(|f| with_dates(with_id(f, own(f)), dated(f))).collect();
+        wanted.fields().iter().map(|f| with_dates(with_id(f, assigned_id(f)), dated(f))).collect();
     let left = old
         .into_iter()
         .flat_map(|o| o.fields())
@@ -305,8 +305,8 @@ mod tests {
     }
 
     fn ids(schema: &Schema) -> Vec<(String, i32)> {
-        let own = schema.fields().iter().filter(|f| id_of(f) >= Some(FIRST_FIELD_ID));
-        own.map(|f| (f.name().clone(), id_of(f).unwrap())).collect()
+        let user_fields = schema.fields().iter().filter(|f| id_of(f) >= Some(FIRST_FIELD_ID));
+        user_fields.map(|f| (f.name().clone(), id_of(f).unwrap())).collect()
     }
 
     fn check(old: &Schema, last_id: i32, new: &Schema, empty: bool) -> Result<i32, String> {
@@ -412,7 +412,7 @@ mod tests {
                 };
                 for field in schema.fields() {
                     let what = field.name().clone();
-                    let before = given.entry(id_of(field).unwrap()).or_insert(what.clone());
+                    let before = assigned.entry(id_of(field).unwrap()).or_insert(what.clone());
                     prop_assert_eq!(&*before, &what);
                 }
                 table = Some((schema, last));

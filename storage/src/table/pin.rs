@@ -31,13 +31,13 @@ pub struct IndexPins(Mutex<Vec<Weak<IndexVersion>>>);
 impl IndexPins {
     /// Pins a version. Hold the catalog view of that version during the call.
     pub fn pin(&self, table: TableId, version: u64) -> IndexPin {
-        let held = Arc::new((table, version));
+        let pinned = Arc::new((table, version));
         let mut all = self.0.lock();
         if all.len() == all.capacity() {
             all.retain(|pin| pin.strong_count() > 0);
         }
-        all.push(Arc::downgrade(&held));
-        IndexPin { _held: Some(held) }
+        all.push(Arc::downgrade(&pinned));
+        IndexPin { _held: Some(pinned) }
     }
 
     /// Returns the pinned versions.

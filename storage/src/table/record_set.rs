@@ -213,9 +213,9 @@ impl RecordSet {
 
     /// Returns the parts of a shard's (first, count) ranges that are not in the set.
     pub fn exclude(&self, shard: ShardId, ranges: &[(u64, u64)]) -> Vec<(u64, u64)> {
-        let Some(own) = self.0.get(&shard) else { return ranges.to_vec() };
+        let Some(offsets) = self.0.get(&shard) else { return ranges.to_vec() };
         let all = OffsetSet(ranges.iter().map(|(first, count)| (*first, first + count)).collect());
-        all.without(own).ranges().map(|range| (range.start, range.end - range.start)).collect()
+        all.without(offsets).ranges().map(|range| (range.start, range.end - range.start)).collect()
     }
 }
 

@@ -50,10 +50,10 @@ pub fn query_schema(schema: &Schema) -> SchemaRef {
 
 /// Returns a schema for display, with user columns before system columns.
 pub fn user_columns_first(schema: &Schema) -> Schema {
-    let (system, own): (Vec<FieldRef>, Vec<FieldRef>) =
+    let (system, user): (Vec<FieldRef>, Vec<FieldRef>) =
         schema.fields().iter().cloned().partition(|f| f.name().starts_with('_'));
     Schema::new_with_metadata(
-        own.into_iter().chain(system).collect::<Fields>(),
+        user.into_iter().chain(system).collect::<Fields>(),
         schema.metadata().clone(),
     )
 }

@@ -68,7 +68,7 @@ impl Proposer for Simulated {
                 Ok(answers) => answers,
                 Err(e) => return Outcome::Unknown(e.into()),
             };
-            answers.into_iter().zip(&mut senders).for_each(|(own, to)| drop(to.send(own)));
+            answers.into_iter().zip(&mut senders).for_each(|(answer, to)| drop(to.send(answer)));
         }
         let failed = || Error::new(ErrorCode::Internal, "its log entry was not applied");
         answer.await.map_or_else(|_| Outcome::Unknown(failed()), Outcome::Done)

@@ -115,8 +115,8 @@ def test_users_see_only_their_own_activity(company: Company) -> None:
         owner.execute("BEGIN; DECLARE c CURSOR FOR SELECT 1")
         [listed] = company.json("queries", "list")
         assert company.rows(idle, company.ann) == []
-        own = company.rows("SELECT principal FROM system.running_queries", company.ann)
-        assert own == [(company.email,)]
+        visible = company.rows("SELECT principal FROM system.running_queries", company.ann)
+        assert visible == [(company.email,)]
         company.refusal("queries", "cancel", listed["id"], token=company.ann)
 
 

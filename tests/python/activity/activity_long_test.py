@@ -20,16 +20,16 @@ def test_queries_are_listed_cancelled_and_recorded_across_nodes(tmp_path: pathli
 
 
 def test_entries_reach_the_lake_unasked_and_expire_unless_held(node: Node) -> None:
-    free, held = Company(node), Company(node)
-    held.json("hold", "create", "case")
-    for company in free, held:
+    free, on_hold = Company(node), Company(node)
+    on_hold.json("hold", "create", "case")
+    for company in free, on_hold:
         company.rows("SELECT 1", company.ann)
     wait_until("an upload", lambda: list(node.lake.glob("system/*/table=access_log/*/*")), 90)
     node.stop()
     node.env |= clock(402 * 86_400)
     node.start()
     node.accept_clock()
-    assert [len(company.log("id")) for company in (free, held)] == [1, 1]
+    assert [len(company.log("id")) for company in (free, on_hold)] == [1, 1]
     node.stop()
     node.start()
-    assert [len(company.log("id")) for company in (free, held)] == [0, 1]
+    assert [len(company.log("id")) for company in (free, on_hold)] == [0, 1]

@@ -23,8 +23,8 @@ ROLES = ("admin", "operator", "engineer", "analyst")
 @cache
 def methods() -> dict[str, MethodDescriptor]:
     pool = descriptor_pool.DescriptorPool()
-    for known in (duration_pb2, timestamp_pb2):
-        pool.AddSerializedFile(known.DESCRIPTOR.serialized_pb)
+    for module in (duration_pb2, timestamp_pb2):
+        pool.AddSerializedFile(module.DESCRIPTOR.serialized_pb)
     for file in files():
         pool.Add(file)
     return {method.name: method for method in pool.FindServiceByName(SERVICE).methods}

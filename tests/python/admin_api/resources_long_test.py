@@ -20,8 +20,8 @@ def api(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Node, Api, A
     with Node(tmp_path_factory.mktemp("node"), ["webhooks.allow_private=true"]) as node:
         node.token = node.tenant("acme", ROLES)
         node.cli("pack", "load", str(ROOT / "packs/aws-partner"), "--pin")
-        with Api(node) as own, Api(node, root(node)) as system:
-            yield node, own, system
+        with Api(node) as tenant_api, Api(node, root(node)) as system:
+            yield node, tenant_api, system
 
 
 def report(title: str, n: int) -> str:
@@ -29,25 +29,25 @@ def report(title: str, n: int) -> str:
 
 
 def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
-    node, own, system = api
+    node, tenant_api, system = api
     config = {"url": str(node.source), "stream": "opportunity"}
-    own("CreateConnector", name="c", kind="CONNECTOR_KIND_FILES", config_json=json.dumps(config))
-    own("CreateConnector", name="p", kind="CONNECTOR_KIND_PUSH", config_json='{"stream": "s"}')
-    user = own("CreateUser", email="u@acme.example", roles=["ROLE_ANALYST"])["id"]
-    saved = own("SaveBookmark", name="w", address="/sql?q=SELECT+1")["id"]
+    tenant_api("CreateConnector", name="c", kind="CONNECTOR_KIND_FILES", config_json=json.dumps(config))
+    tenant_api("CreateConnector", name="p", kind="CONNECTOR_KIND_PUSH", config_json='{"stream": "s"}')
+    user = tenant_api("CreateUser", email="u@acme.example", roles=["ROLE_ANALYST"])["id"]
+    saved = tenant_api("SaveBookmark", name="w", address="/sql?q=SELECT+1")["id"]
     packs = [
-        own("ConfigurePack", pack="aws-partner", settings=[{"name": "grace_days", "value": days}])
+        tenant_api("ConfigurePack", pack="aws-partner", settings=[{"name": "grace_days", "value": days}])
         for days in "567"
     ]
-    mailed = own("SaveReport", definition=report("mailed", 1))["id"]
+    mailed = tenant_api("SaveReport", definition=report("mailed", 1))["id"]
     with mock_provider() as provider, MailServer() as smtp:
         server = {"host": "127.0.0.1", "port": smtp.port, "security": "none"}
-        own("CreateWebhook", name="h", url=provider.url, kinds=["watch"])
+        tenant_api("CreateWebhook", name="h", url=provider.url, kinds=["watch"])
 
         def changes(n: int) -> dict[str, Json]:
             rate = {"currency": "EUR", "valid_from": "2020-01-01", "rate": f"1.{n}"}
             return {
-                "UpdateTenant": {"tenant": own("GetTenant")["id"], "name": f"t{n}"},
+                "UpdateTenant": {"tenant": tenant_api("GetTenant")["id"], "name": f"t{n}"},
                 "UpdateUser": {"user": user, "display_name": f"u{n}"},
                 "ChangeAccess": {"sql": f"CREATE GROUP g{n}"},
                 "SetTokenLimit": {"seconds": n * 86_400},
@@ -84,13 +84,13 @@ def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
         }
         assert tagged == {*changes(1), "SetMemberState"}
         for name in changes(1):
-            call = system if name in OF_THE_SYSTEM else own
+            call = system if name in OF_THE_SYSTEM else tenant_api
             first = call(name, **changes(1)[name])["etag"]
             second = call(name, **changes(2)[name], etag=first)["etag"]
             error = call.refusal(name, **changes(3)[name], etag=first)
             assert error.code() == StatusCode.ABORTED, (name, error.details())
             call(name, **changes(3)[name], etag=second)
-        own("DeleteWebhook", name="h")
+        tenant_api("DeleteWebhook", name="h")
     member = system("GetCluster")["members"][0]
     resume = {"node": member["id"], "state": "MEMBER_STATE_ACTIVE"}
     assert system.refusal("SetMemberState", **resume, etag="none").code() == StatusCode.ABORTED
@@ -98,17 +98,17 @@ def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
 
 
 def test_pages_add_up_to_the_list(api: tuple[Node, Api, Api], tmp_path: Path) -> None:
-    node, own, system = api
+    node, tenant_api, system = api
     for n in range(3):
-        own("ChangeAccess", sql=f"CREATE GROUP paged{n}")
-        own("SaveBookmark", name=f"Paged {n}", address="/sql?q=1")
-        own("SaveReport", definition=report(f"Paged report {n}", n))
-        own("CloseMonth", month=f"2020-0{n + 1}")
+        tenant_api("ChangeAccess", sql=f"CREATE GROUP paged{n}")
+        tenant_api("SaveBookmark", name=f"Paged {n}", address="/sql?q=1")
+        tenant_api("SaveReport", definition=report(f"Paged report {n}", n))
+        tenant_api("CloseMonth", month=f"2020-0{n + 1}")
         system("CreateBackup")
         for table in ("deals", f"gone{n}"):
             (tmp_path / f"{n}.csv").write_text(f"id,table\n{n},{table}\n")
             node.cli("load", str(tmp_path / f"{n}.csv"), "--name", table)
-        own("Delete", table=f"gone{n}")
+        tenant_api("Delete", table=f"gone{n}")
     keys = {
         "ListAccessRules": ({}, str),
         "ListBookmarks": ({}, str),
@@ -121,17 +121,17 @@ def test_pages_add_up_to_the_list(api: tuple[Node, Api, Api], tmp_path: Path) ->
         "ListMetrics": ({}, str),
     }
     for name, (fields, key) in keys.items():
-        call = system if name in OF_THE_SYSTEM else own
+        call = system if name in OF_THE_SYSTEM else tenant_api
         entries = methods()[name].output_type.fields_by_number[1].name
         whole = call(name, **fields, page_size=1_000)[entries]
-        size, found, token = len(whole) // 3, [], ""
+        size, collected, token = len(whole) // 3, [], ""
         assert size, name
-        while token or not found:
+        while token or not collected:
             page = call(name, **fields, page_size=size, page_token=token)
             assert len(page[entries]) <= size, name
-            found, token = found + page[entries], page.get("next_page_token", "")
-        assert list(map(key, found)) == list(map(key, whole)), name
+            collected, token = collected + page[entries], page.get("next_page_token", "")
+        assert list(map(key, collected)) == list(map(key, whole)), name
 
-    token = own("ListAccessRules", page_size=1)["next_page_token"]
-    own("ChangeAccess", sql="DROP GROUP paged0")
-    assert own.refusal("ListAccessRules", page_token=token).code() == StatusCode.ABORTED
+    token = tenant_api("ListAccessRules", page_size=1)["next_page_token"]
+    tenant_api("ChangeAccess", sql="DROP GROUP paged0")
+    assert tenant_api.refusal("ListAccessRules", page_token=token).code() == StatusCode.ABORTED

@@ -18,12 +18,12 @@ from .client import ROLES, Api, Json, message, new_id
 
 def test_another_node_answers_a_retry_after_a_restart(tmp_path: Path) -> None:
     with closing(Cluster(tmp_path, 2)) as cluster:
-        one, two = cluster.start().nodes
-        one.token = two.token = one.tenant("acme", ROLES)
+        first, two = cluster.start().nodes
+        first.token = two.token = first.tenant("acme", ROLES)
         (tmp_path / "deals.csv").write_text("id,note,owner\n1,a,b\n")
-        one.cli("load", str(tmp_path / "deals.csv"))
+        first.cli("load", str(tmp_path / "deals.csv"))
         done: list[tuple[str, Json, Json]] = []
-        with Api(one) as api:
+        with Api(first) as api:
 
             def call(name: str, /, **fields: object) -> Json:
                 request = {**fields, "request_id": new_id()}
@@ -39,17 +39,17 @@ def test_another_node_answers_a_retry_after_a_restart(tmp_path: Path) -> None:
             call("UploadFile", upload="u", file="f", data="YWJj")
             call("ChangeAccess", sql="CREATE GROUP sales")
             audit = [e for e in api("ListAudit")["entries"] if "@" in e["principal"]]
-        for node in (two, one):
+        for node in (two, first):
             node.kill()
-        for node in (one, two):
+        for node in (first, two):
             node.start()
         with Api(two) as api:
             for name, request, response in done:
                 assert api(name, **request) == response, name
             assert api("GetLifecyclePolicy")["gold_days"] == 20
             assert [e for e in api("ListAudit")["entries"] if "@" in e["principal"]] == audit
-        stored = [path for path in one.data.rglob("*") if path.is_file()]
-        one.kill()
+        stored = [path for path in first.data.rglob("*") if path.is_file()]
+        first.kill()
         for path in filter(Path.exists, stored):
             assert not any(secret.encode() in path.read_bytes() for secret in secrets), path
 

@@ -23,15 +23,15 @@ def test_saved_items_prevent_a_rename_that_would_break_them(shop: Shop) -> None:
     shop.node.cli("user", "create", "--email", address, "--role", "analyst")
     colleague = shop.node.json("token", "create", "--user", address)["secret"]
     join = "SET TIME ZONE 'UTC'; SELECT p.n, t.spare FROM Parts p, tools t"
-    with Api(shop.node) as mine, Api(shop.node, colleague) as theirs:
+    with Api(shop.node) as mine, Api(shop.node, colleague) as colleague_api:
         query = mine("SaveBookmark", name="Counts", address="/sql?" + urlencode({"q": join}))
-        report = theirs("SaveReport", definition=yaml.safe_dump(REPORT))
+        report = colleague_api("SaveReport", definition=yaml.safe_dump(REPORT))
         total = "/metrics?" + urlencode({"metric": "silver:parts.sum_of_kg"})
         question = mine("SaveBookmark", name="Weight", address=total)
         # Private items neither prevent a rename nor show in its refusal.
         spare = "/sql?" + urlencode({"q": "SELECT spare FROM parts"})
-        theirs("SaveBookmark", name="Secret", address=spare)
-        theirs("SaveReport", definition=yaml.safe_dump(REPORT | {"title": "Own", "shared": False}))
+        colleague_api("SaveBookmark", name="Secret", address=spare)
+        colleague_api("SaveReport", definition=yaml.safe_dump(REPORT | {"title": "Own", "shared": False}))
 
         refusal = shop.refused("rename", "parts", "stock")
         assert all(item in refusal for item in ('"Counts"', 'report "Stock"', '"Weight"')), refusal
@@ -44,7 +44,7 @@ def test_saved_items_prevent_a_rename_that_would_break_them(shop: Shop) -> None:
 
         mine("DeleteBookmark", id=query["id"])
         mine("DeleteBookmark", id=question["id"])
-        theirs("DeleteReport", id=report["id"])
+        colleague_api("DeleteReport", id=report["id"])
     shop.alter("rename", "parts", "stock")
     assert shop.columns("stock") == ["id", "n", "bin", "kg", "extra"]
 

@@ -103,8 +103,8 @@ def test_lookups_follow_updates_snapshots_type_changes_and_undo(own_tenant: Node
         for condition, ids in expected.items():
             # The first lookup scans, the second builds the index, and the third reuses it.
             for _ in range(3):
-                found = node.sql(f"SELECT id FROM parts WHERE {condition}")
-                assert sorted(key for (key,) in found) == ids, condition
+                matching = node.sql(f"SELECT id FROM parts WHERE {condition}")
+                assert sorted(key for (key,) in matching) == ids, condition
 
     original = {
         "id = 14": [14],

@@ -72,10 +72,10 @@ def test_an_erasure_empties_the_tenants_disk_cache(remote: Node) -> None:
     others = set(cached(remote))
     load(remote, "people", {1: "one@example.com", 2: "two@example.com"})
     assert len(remote.sql("SELECT value FROM people")) == 2
-    own = set(cached(remote)) - others
-    assert own
+    new_files = set(cached(remote)) - others
+    assert new_files
     remote.cli("erase", "run", "--yes", "--subject", "one@example.com", "--other-rows", "erase")
-    assert own.isdisjoint(cached(remote))
+    assert new_files.isdisjoint(cached(remote))
     assert remote.sql("SELECT value FROM people") == [("two@example.com",)]
 
 

@@ -83,4 +83,4 @@ class Paths:
             wait_until(f"the short path answers {form}", takes_short_path)
         else:
             assert not takes_short_path(), form
-        return [own.rows for own in expected]
+        return [reference.rows for reference in expected]

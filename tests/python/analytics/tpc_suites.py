@@ -43,14 +43,14 @@ class Suite:
 
     def failures(self, node: Node) -> dict[int, str]:
         """Describes each query that fails or whose result differs from DuckDB's."""
-        found = {}
+        errors = {}
         with node.connect() as connection:
             for number, query in self.queries.items():
                 try:
                     assert_same(fetch(connection, query), self.db.execute(query).to_arrow_table())
                 except (AssertionError, Error, OSError, pa.ArrowException) as error:
-                    found[number] = str(error)[:500]
-        return found
+                    errors[number] = str(error)[:500]
+        return errors
 
 
 def fetch(connection: Connection, query: str) -> pa.Table:

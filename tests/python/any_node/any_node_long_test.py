@@ -55,11 +55,11 @@ def test_a_stale_node_accepts_no_write_from_a_revoked_token(tmp_path: Path) -> N
         leader.cli("sql", "CREATE TABLE log (id int)")
         node.cli("cluster", "serve-without-leader", "--data-dir", str(node.data))
         cluster.ready(2)
-        made = leader.json("token", "create")
-        calls = Calls(node, made["secret"])
+        created = leader.json("token", "create")
+        calls = Calls(node, created["secret"])
         calls.update("DELETE FROM log")
         cluster.proxy.tell("cut *")
-        leader.cli("token", "revoke", made["id"])
+        leader.cli("token", "revoke", created["id"])
         assert calls.query("TABLE log") == []
         with ThreadPoolExecutor(1) as pool:
             # The write either finds no leader, or meets the revocation when the leader returns.

@@ -49,8 +49,8 @@ def main() -> None:
         emit(type="CATALOG", catalog={"streams": [{"name": s, **about} for s in names]})
     elif "--catalog" in sys.argv:
         stream = json.loads(argument("--catalog").read_text())["streams"][0]["stream"]
-        own = [("RECORD", {"id": stream["name"] if IS_AIRBYTE else stream})]
-        for kind, row in own if "streams" in vendor else vendor.get("rows", []):
+        default_rows = [("RECORD", {"id": stream["name"] if IS_AIRBYTE else stream})]
+        for kind, row in default_rows if "streams" in vendor else vendor.get("rows", []):
             if IS_AIRBYTE:
                 emit(type=kind, record={"stream": stream["name"], "data": row})
             else:

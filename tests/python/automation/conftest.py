@@ -22,8 +22,8 @@ def meanings() -> Iterator[Meanings]:
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory, meanings: Meanings) -> Iterator[Node]:
     directory = tmp_path_factory.mktemp("automation")
-    own = [*settings(directory), *meanings.settings, "webhooks.allow_private=true"]
-    with Node(directory, own) as node:
+    node_settings = [*settings(directory), *meanings.settings, "webhooks.allow_private=true"]
+    with Node(directory, node_settings) as node:
         yield node
 
 

@@ -16,7 +16,7 @@ def test_a_sync_reads_again_after_a_run_that_began_before_it(shop: Shop) -> None
         shop.release()
         result = json.loads(sync.communicate(timeout=120)[0])
     assert (sync.returncode, result["state"]) == (0, "succeeded"), result
-    (runs,) = (own["runs"] for own in result["streams"] if own["stream"] == "orders")
+    (runs,) = (stream["runs"] for stream in result["streams"] if stream["stream"] == "orders")
     assert [run["id"] == earlier for run in runs] == [True, False]
     assert states(result["marts"]) == {f"gold.{name}": "succeeded" for name in MARTS}
     assert shop.node.sql("SELECT region, total FROM by_region") == [("north", 30)]

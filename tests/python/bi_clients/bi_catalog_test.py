@@ -104,10 +104,10 @@ def test_results_name_their_origins(shop: Shop) -> None:
               WHERE attrelid = %s AND attnum = %s"""
     with psycopg.connect(**shop.lake) as c:
         fields = c.execute(query).pgresult
-        found = [
+        origins = [
             c.execute(name, [fields.ftable(n), fields.ftablecol(n)]).fetchone() for n in range(4)
         ]
-    assert found == [("sale", "due"), None, ("totals", "Lines"), ("customer", "email")]
+    assert origins == [("sale", "due"), None, ("totals", "Lines"), ("customer", "email")]
 
 
 def test_odbc_lists_key_columns(shop: Shop) -> None:
@@ -117,9 +117,9 @@ def test_odbc_lists_key_columns(shop: Shop) -> None:
 
 def test_psycopg_looks_up_types(shop: Shop) -> None:
     with psycopg.connect(**shop.lake) as connection:
-        found = TypeInfo.fetch(connection, "bigint")
-        assert found is not None
-        assert (found.oid, found.array_oid) == (20, 1016)
+        type_info = TypeInfo.fetch(connection, "bigint")
+        assert type_info is not None
+        assert (type_info.oid, type_info.array_oid) == (20, 1016)
         assert TypeInfo.fetch(connection, "hstore") is None
 
 

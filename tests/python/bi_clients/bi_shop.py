@@ -134,10 +134,10 @@ def result(login: Login, query: str) -> tuple[list[str], list[tuple]]:
 
 def statements(*names: str) -> dict[str, str]:
     """Returns the statements in the named files, by the comment above each."""
-    found = {}
+    by_title = {}
     for name in names:
         text = (Path(__file__).parent / "statements" / f"{name}.sql").read_text()
         for block in text.split("\n\n")[1:]:
             title, query = block.split("\n", 1)
-            found[f"{name}: {title.removeprefix('-- ')}"] = query
-    return found
+            by_title[f"{name}: {title.removeprefix('-- ')}"] = query
+    return by_title

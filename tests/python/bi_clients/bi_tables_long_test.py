@@ -33,37 +33,37 @@ def twins(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Twins]:
 
 
 def test_jdbc(twins: Twins) -> None:
-    found, expected = (jdbc(login, "shop") for login in (twins.lake, twins.postgres))
+    actual, expected = (jdbc(login, "shop") for login in (twins.lake, twins.postgres))
     calls = ["primary keys", "imported keys", "exported keys", "cross reference", "indexes"]
     for call in [*calls, "columns", "row identifier"]:
         assert len(expected[call]) > 1, call
-        rows = [own[call] for own in (found, expected)]
+        rows = [side[call] for side in (actual, expected)]
         if call == "indexes":
             # The number of rows and pages are estimates.
-            rows = [[row.split("|")[:10] + row.split("|")[12:] for row in own] for own in rows]
+            rows = [[row.split("|")[:10] + row.split("|")[12:] for row in side] for side in rows]
         assert rows[0] == rows[1], call
 
 
 @pytest.mark.parametrize("table", ["customer", "sale"])
 def test_sqlalchemy_reflection(twins: Twins, table: str) -> None:
-    found, expected = (sqlalchemy.inspect(engine(own)) for own in (twins.lake, twins.postgres))
+    actual, expected = (sqlalchemy.inspect(engine(login)) for login in (twins.lake, twins.postgres))
     constraints = ["pk_constraint", "foreign_keys", "unique_constraints", "check_constraints"]
     for subject in ["columns", "indexes", "table_comment", *constraints]:
-        own, other = (repr(getattr(i, f"get_{subject}")(table, "shop")) for i in (found, expected))
-        assert own == other, subject
-    assert sorted(found.get_sequence_names("shop")) == sorted(expected.get_sequence_names("shop"))
+        lake, postgres = (repr(getattr(i, f"get_{subject}")(table, "shop")) for i in (actual, expected))
+        assert lake == postgres, subject
+    assert sorted(actual.get_sequence_names("shop")) == sorted(expected.get_sequence_names("shop"))
 
 
 def test_parameter_types(twins: Twins) -> None:
     def types(login: Login) -> dict[str, list[int]]:
-        found = {}
+        parameter_types = {}
         with psycopg.connect(**login, autocommit=True) as c:
             for sql in PARAMETERS:
                 c.pgconn.prepare(b"", sql.encode())
                 described = c.pgconn.describe_prepared(b"")
                 assert described.nparams, (sql, described.error_message)
-                found[sql] = [described.param_type(at) for at in range(described.nparams)]
-        return found
+                parameter_types[sql] = [described.param_type(at) for at in range(described.nparams)]
+        return parameter_types
 
     assert types(twins.lake) == types(twins.postgres)
 

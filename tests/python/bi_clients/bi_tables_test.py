@@ -85,12 +85,12 @@ def test_a_plain_numeric_is_not_padded(twins: Twins) -> None:
 def test_temporary_tables_have_a_schema(twins: Twins) -> None:
     query = """SELECT relname, relpersistence, pg_table_is_visible(oid) FROM pg_class
                WHERE relnamespace = pg_my_temp_schema() ORDER BY 1"""
-    found = []
+    answers = []
     for login in (twins.lake, twins.postgres):
         with psycopg.connect(**login, autocommit=True) as c:
             c.execute("CREATE TEMP TABLE scratch (id serial PRIMARY KEY)")
-            found.append(c.execute(query).fetchall())
-    assert found[0] == found[1]
+            answers.append(c.execute(query).fetchall())
+    assert answers[0] == answers[1]
     assert result(twins.lake, query)[1] == []
 
 

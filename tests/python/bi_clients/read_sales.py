@@ -13,8 +13,8 @@ def with_asyncpg(url: str) -> object:
     async def read() -> object:
         async with asyncpg.create_pool(url, min_size=1, max_size=1) as pool:
             # `set_type_codec` makes this check for a type that it does not know.
-            found = await pool.fetchrow(asyncpg.introspection.TYPE_BY_NAME, "json", "pg_catalog")
-            assert asyncpg.introspection.is_scalar_type(found)
+            json_type = await pool.fetchrow(asyncpg.introspection.TYPE_BY_NAME, "json", "pg_catalog")
+            assert asyncpg.introspection.is_scalar_type(json_type)
             await pool.execute("SET TIME ZONE 'Asia/Tokyo'")
             # The pool resets the connection between calls.
             return await pool.fetch(query, [1, 3]), await pool.fetchval("SHOW timezone")

@@ -106,8 +106,8 @@ class Client:
 
     def schemas_of(self, table: str) -> list[str]:
         """Returns the schemas in which the driver lists a table."""
-        found = self.connection.adbc_get_objects(depth="tables", table_name_filter=table)
-        (catalog,) = found.read_all().to_pylist()
+        objects = self.connection.adbc_get_objects(depth="tables", table_name_filter=table)
+        (catalog,) = objects.read_all().to_pylist()
         return [s["db_schema_name"] for s in catalog["catalog_db_schemas"] if s["db_schema_tables"]]
 
 

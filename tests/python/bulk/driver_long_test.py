@@ -62,8 +62,8 @@ def test_each_type_survives_each_mode_and_statement(client: Client, name: str) -
         return pa.table({"n": numbers, "value": pa.chunked_array([column] * copies)})
 
     def check(copies: int, table: str = "t") -> None:
-        found = client.arrow(f"SELECT value FROM {table} ORDER BY n")["value"]
-        assert found.equals(pa.chunked_array([column.cast(stored)] * copies))
+        values = client.arrow(f"SELECT value FROM {table} ORDER BY n")["value"]
+        assert values.equals(pa.chunked_array([column.cast(stored)] * copies))
 
     assert client.send("t", rows(0), "replace") == 3
     assert client.send("t", rows(3, 2), "append") == 6
@@ -138,8 +138,8 @@ def test_tables_of_one_name_in_several_schemas(node: Node, client: Client) -> No
     client.send("t", {"n": [2]})
     for mode in ("create", "replace"):
         client.send("t", {"n": [3]}, mode, db_schema_name="other", catalog_name=node.slug)
-    found = [client.rows(f"TABLE {name}") for name in ("t", "pg_temp.t", "gold.t", "other.t")]
-    assert found == [[(1,)], [(1,)], [(2,)], [(3,)]]
+    contents = [client.rows(f"TABLE {name}") for name in ("t", "pg_temp.t", "gold.t", "other.t")]
+    assert contents == [[(1,)], [(1,)], [(2,)], [(3,)]]
     with pytest.raises(adbc.Error, match="only in catalog"):
         client.send("t", {"n": [4]}, catalog_name="elsewhere")
     with pytest.raises(adbc.Error, match="schema absent does not exist"):
@@ -154,12 +154,12 @@ def test_objects_are_listed_with_their_columns(node: Node, client: Client) -> No
     client.send("t", pa.table({"n": [None], "note": ["a"]}, schema))
 
     def columns(**filters: str) -> list[tuple[object, ...]]:
-        found = client.connection.adbc_get_objects(depth="columns", **filters).read_all()
+        objects = client.connection.adbc_get_objects(depth="columns", **filters).read_all()
         return [
-            (own["db_schema_name"], c["column_name"], c["ordinal_position"])
-            for catalog in found.to_pylist()
-            for own in catalog["catalog_db_schemas"]
-            for table in own["db_schema_tables"]
+            (db_schema["db_schema_name"], c["column_name"], c["ordinal_position"])
+            for catalog in objects.to_pylist()
+            for db_schema in catalog["catalog_db_schemas"]
+            for table in db_schema["db_schema_tables"]
             for c in table["table_columns"]
         ]
 
@@ -167,7 +167,7 @@ def test_objects_are_listed_with_their_columns(node: Node, client: Client) -> No
     assert columns(catalog_filter=node.slug, db_schema_filter="gold", table_name_filter="t") == both
     assert columns(table_name_filter="t", column_name_filter="note") == both[1:]
     assert columns(catalog_filter="elsewhere") == columns(db_schema_filter="absent") == []
-    assert [own.nullable for own in client.connection.adbc_get_table_schema("t")] == [True, False]
+    assert [field.nullable for field in client.connection.adbc_get_table_schema("t")] == [True, False]
     assert client.connection.adbc_current_catalog == node.slug
     client.connection.adbc_current_db_schema = "gold"
     assert client.connection.adbc_current_db_schema == "gold"

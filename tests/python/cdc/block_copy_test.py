@@ -47,10 +47,10 @@ def test_rows_move_during_a_copy(replicate: Replicate, database: Database) -> No
     moved: list[tuple[int]] = []
 
     def interfere(body: bytes) -> bytes:
-        found = RANGE.search(body)
-        if found and int(found[2]) >= HALFWAY and (sql := events.pop(found[1].decode(), None)):
+        match = RANGE.search(body)
+        if match and int(match[2]) >= HALFWAY and (sql := events.pop(match[1].decode(), None)):
             db.execute(sql)
-            if found[1] == b"updated":
+            if match[1] == b"updated":
                 behind = f"id > 1000 AND ctid < '({HALFWAY},0)'"
                 moved.extend(db.execute(f"SELECT id FROM updated WHERE {behind} ORDER BY id"))
         return body
@@ -89,9 +89,9 @@ def test_a_copy_resumes_after_a_kill(replicate: Replicate, database: Database) -
         name = None
         if is_copying and START in body:
             hold_back(next(starts))
-        if found := RANGE.search(body):
-            blockwise.add(found[1].decode())
-            name = found[1].decode() if int(found[2]) >= HALFWAY else None
+        if match := RANGE.search(body):
+            blockwise.add(match[1].decode())
+            name = match[1].decode() if int(match[2]) >= HALFWAY else None
         elif is_copying and b'"keyed"' in body and b"""("id") > ('""" in body:
             name = "keyed"
         if name in unlocked:
@@ -149,8 +149,8 @@ def test_a_row_that_an_unflushed_commit_has_moved_is_copied(node: Node, crashes:
     backends: list[int] = []
 
     def interfere(body: bytes) -> bytes:
-        found = RANGE.search(body)
-        if found and int(found[2]) >= HALFWAY and not moved:
+        match = RANGE.search(body)
+        if match and int(match[2]) >= HALFWAY and not moved:
             update = "UPDATE t SET note = note WHERE id = 1301 RETURNING ctid < '(1,0)'"
             moved.extend(writer.execute(update))
             backends.extend([writer.info.backend_pid] * crashes)

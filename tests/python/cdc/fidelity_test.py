@@ -27,8 +27,8 @@ entities:
 """)
     db.run()
     done = db.node.cli("connector", "verify", "db", check=False)
-    (found,) = json.loads(done.stdout)
-    assert (found["status"], found["lost"], found["approximated"]) == ("differs", 2, 0)
+    (report,) = json.loads(done.stdout)
+    assert (report["status"], report["lost"], report["approximated"]) == ("differs", 2, 0)
     assert done.returncode and "column a" in done.stderr and "column b" in done.stderr
     db.execute("UPDATE fee SET a = '4', b = '4'")
     assert db.node.json("connector", "verify", "db")[0]["status"] == "equal"

@@ -24,11 +24,11 @@ def write_until(db: Replica, done: threading.Event, seed: int) -> None:
         while not done.wait(0.02):
             # Writers use separate IDs, so they never wait for each other.
             key = 2 * choice.randrange(5) + seed
-            one = f"ctid = (SELECT min(ctid) FROM log WHERE id = {key})"
+            single_row = f"ctid = (SELECT min(ctid) FROM log WHERE id = {key})"
             with connection.transaction(), connection.transaction():
                 connection.execute(f"INSERT INTO log VALUES ({key}, 'new'), ({key}, 'new')")
                 change = choice.choice(["DELETE FROM log", "UPDATE log SET note = 'changed'"])
-                connection.execute(f"{change} WHERE {one}")
+                connection.execute(f"{change} WHERE {single_row}")
 
 
 @pytest.mark.parametrize("crash_at", [None, "bronze.commit.after:1", "bronze.commit.after:4"])

@@ -106,12 +106,12 @@ class Layout:
     def change(self) -> str:
         part = self.rng.randrange(PARTS)
         some = f"number % 7 = {self.rng.randrange(7)}"
-        one = f"number = {self.rng.randrange(self.next_number)}"
+        single_row = f"number = {self.rng.randrange(self.next_number)}"
         changes = [
             self.insert(part, 4),
             f"UPDATE {self.name} SET amount = amount + 1 WHERE {some}",
             f"DELETE FROM {self.name} WHERE {some} OR number = -{self.rng.randint(1, 6)}",
-            f"UPDATE {self.name} SET id = {self.key(str(self.numbers(1)[0]))} WHERE {one}",
+            f"UPDATE {self.name} SET id = {self.key(str(self.numbers(1)[0]))} WHERE {single_row}",
             f"UPDATE {self.name} SET part = {part} WHERE {some}",
             # For a moment, two leaves have the same key.
             f"""INSERT INTO {self.leaf(1)} (id, part, number, amount)

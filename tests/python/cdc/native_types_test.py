@@ -17,10 +17,10 @@ def test_copied_and_changed_rows_give_the_same_answers(replicate: Callable[..., 
         for connection in both:
             connection.execute("SET TimeZone = 'Europe/Berlin'")
         verdicts = {sql: sides.compare(sql) for sql in QUERIES}
-        faults = [f"{sql}\n{found}" for sql, found in verdicts.items() if found.kind != "same"]
+        faults = [f"{sql}\n{verdict}" for sql, verdict in verdicts.items() if verdict.kind != "same"]
         assert not faults, "\n".join(faults)
         sql = f"SELECT {COLUMNS} FROM trip ORDER BY id"
-        ours, theirs = (side.execute(sql, binary=True).fetchall() for side in both)
-        assert ours == theirs
+        actual, expected = (side.execute(sql, binary=True).fetchall() for side in both)
+        assert actual == expected
     db.node.cli("connector", "verify", "db", "--check")
     assert db.alerts("schema_changed", "values_unreadable") == []

@@ -136,11 +136,11 @@ def test_concurrent_writes_are_not_differences(replicate: Replicate) -> None:
         try:
             assert_verified(db)
             db.hide("t", "UPDATE t SET id = id + 9000 WHERE id < 4 AND id > 0")
-            (found,) = db.node.json("connector", "verify", "db")
+            (report,) = db.node.json("connector", "verify", "db")
         finally:
             done.set()
         writer.result()
-    assert [found[name] for name in ("missing", "changed", "surplus")] == [3, 0, 3]
+    assert [report[name] for name in ("missing", "changed", "surplus")] == [3, 0, 3]
     db.converge("t")
 
 

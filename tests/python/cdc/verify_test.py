@@ -17,8 +17,8 @@ def test_only_the_ranges_that_differ_are_copied(replicate: Callable[..., Replica
     )
     db.execute("UPDATE item SET note = 'pending' WHERE id = 9")
     checked = db.node.cli("connector", "verify", "db", "--check", check=False)
-    (found,) = json.loads(checked.stdout)
-    assert checked.returncode and [found[name] for name in COUNTS] == [
+    (report,) = json.loads(checked.stdout)
+    assert checked.returncode and [report[name] for name in COUNTS] == [
         998,
         1000,
         1,
@@ -27,8 +27,8 @@ def test_only_the_ranges_that_differ_are_copied(replicate: Callable[..., Replica
         "differs",
     ]
     assert db.records("item") == 1001
-    (found,) = db.node.json("connector", "verify", "db")
-    assert [found[name] for name in COUNTS] == [998, 1000, 1, 2, 3, "repaired"]
+    (report,) = db.node.json("connector", "verify", "db")
+    assert [report[name] for name in COUNTS] == [998, 1000, 1, 2, 3, "repaired"]
     db.check("item")
     assert db.records("item") < 1012
     unknown = db.node.cli("connector", "verify", "db", "--stream", "other", check=False)

@@ -56,12 +56,12 @@ def test_first_job(
 ) -> None:
     shop = new_shop(node, tmp_path)
     owner = "user@{dbname}.example".format(**shop.login)
-    found = [line.replace(owner, "postgres") for line in JOBS[tool](shop)]
-    assert len(found) > 5
+    actual = [line.replace(owner, "postgres") for line in JOBS[tool](shop)]
+    assert len(actual) > 5
     wanted = expected(tool)
     for old, new in AS_WRITTEN.items():
         wanted = [line.replace(old, new) for line in wanted]
-    assert found == wanted, "\n".join(difflib.unified_diff(wanted, found, n=0))
+    assert actual == wanted, "\n".join(difflib.unified_diff(wanted, actual, n=0))
 
 
 def test_postgres_fdw_plans_with_the_size_of_a_table(node: Node, tmp_path: Path) -> None:

@@ -107,7 +107,7 @@ def drizzle_kit(shop: Shop) -> list[str]:
 def sling(shop: Shop) -> list[str]:
     """Loads files in each mode, and copies a table within the database."""
     [program] = (ROOT / ".venv-tools").glob("lib/*/site-packages/sling_linux_*/bin/sling-linux-*")
-    url, found = f"{shop.url}?sslmode=disable", []
+    url, lines = f"{shop.url}?sslmode=disable", []
     file = shop.directory / "items.csv"
     first = "id,name,price,changed\n1,nut,1.50,2026-01-01 10:00:00\n2,bolt,,2026-01-02 10:00:00\n"
     later = "id,name,price,changed,stock\n2,Bolt,2.25,2026-01-03 10:00:00,7\n"
@@ -122,14 +122,14 @@ def sling(shop: Shop) -> list[str]:
         file.write_text(rows)
         target = ["--tgt-conn", url, "--tgt-object", "gold.item", "--primary-key", "id"]
         shop.run(program, "run", "--src-stream", f"file://{file}", *target, "--mode", mode)
-        found += shop.rows("(SELECT id, name, price::float8, changed FROM item) i")
+        lines += shop.rows("(SELECT id, name, price::float8, changed FROM item) i")
     source = ["--src-conn", url, "--src-stream", "gold.purchase", "--update-key", "id"]
     target = ["--tgt-conn", url, "--tgt-object", "gold.copied", "--primary-key", "id"]
     for _ in range(2):
         shop.run(program, "run", *source, *target, "--mode", "incremental")
     # A plain `numeric` does not keep trailing zeros.
     columns = "id, customer_id, amount::numeric(10, 2), paid, bought_at"
-    return found + shop.rows(f"(SELECT {columns} FROM copied) c")
+    return lines + shop.rows(f"(SELECT {columns} FROM copied) c")
 
 
 @contextlib.contextmanager
@@ -153,8 +153,8 @@ def postgres_fdw(shop: Shop, use_remote_estimate: bool = False) -> list[str]:
         local.execute("CREATE TABLE wanted AS SELECT * FROM (VALUES (1), (3)) v (id)")
         local.execute("ANALYZE wanted")
         cursors = (local.execute(statement) for statement in FOREIGN_STATEMENTS)
-        found = [f"{c.statusmessage} {c.description and c.fetchall()}" for c in cursors]
-    return found + shop.rows("purchase")
+        lines = [f"{c.statusmessage} {c.description and c.fetchall()}" for c in cursors]
+    return lines + shop.rows("purchase")
 
 
 JOBS: dict[str, Callable[[Shop], list[str]]] = {

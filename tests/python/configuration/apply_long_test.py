@@ -180,7 +180,7 @@ def test_a_webhook_keeps_its_secrets_only_for_its_address(tenant: Tenant) -> Non
         assert "secret key needs a value" in tenant.refused(moved)
         assert tenant.apply(files, url=f"{url}/b") == ["update webhook ops"]
         tenant.run("webhook", "test", "ops")
-        wait_until("the delivery", lambda: "/b" in [own.path for own in received])
+        wait_until("the delivery", lambda: "/b" in [request.path for request in received])
         assert tenant.apply(files, key="k1", url=f"{url}/b", signing=SIGNING_SECRET) == []
         assert tenant.apply(moved, "--prune", key="k2") == [
             "delete webhook ops",
@@ -282,10 +282,10 @@ def test_applications_through_different_nodes_do_not_interleave(tmp_path: Path) 
 
         with ThreadPoolExecutor() as pool:
             results = list(pool.map(apply, range(3)))
-        actions = sorted(sorted({title.split()[0] for title in own}) for own in results)
+        actions = sorted(sorted({title.split()[0] for title in entry}) for entry in results)
         assert actions == [["create"], ["update"], ["update"]]
         users = yaml.safe_load(first.export()["users.yaml"])
-        assert len({own["name"] for email, own in users.items() if email != first.email}) == 1
+        assert len({entry["name"] for email, entry in users.items() if email != first.email}) == 1
     finally:
         cluster.close()
 

@@ -63,13 +63,13 @@ def test_a_view_reads_a_new_metric_that_reads_a_new_view(lake: Node) -> None:
     files: dict[str, object] = {"packs/books/metrics.yaml": BOOKS}
     files |= view("net", "SELECT amount - 1 AS net FROM silver.sale", schema="finance")
     files |= view("a_last", "SELECT MEASURE(earned) AS n FROM metrics.books", materialized=True)
-    assert [own["after"] for own in planned(tenant, files)["effects"]["metrics"]] == ["13"]
+    assert [metric["after"] for metric in planned(tenant, files)["effects"]["metrics"]] == ["13"]
     tenant.apply(files)
     assert tenant.apply(files) == []
     wait_until("the view is built", lambda: rows(tenant, "SELECT n FROM a_last") == [(13,)])
 
     lower = view("net", "SELECT amount - 2 AS net FROM silver.sale", schema="finance")
-    assert [own["after"] for own in planned(tenant, lower)["effects"]["metrics"]] == ["11"]
+    assert [metric["after"] for metric in planned(tenant, lower)["effects"]["metrics"]] == ["11"]
 
 
 def test_a_star_grows_only_if_its_file_lets_it(lake: Node, tenant: Tenant) -> None:
@@ -89,8 +89,8 @@ def test_a_policy_blocks_a_pack_unless_it_changes_too(lake: Node) -> None:
     tenant = stocked(lake)
 
     def policy(column: str) -> dict[str, object]:
-        own = {"to": ["staff"], "using": f"{column} > 5"}
-        return {"access/policies.yaml": {"gold.regions": {"enabled": True, "policies": {"p": own}}}}
+        rule = {"to": ["staff"], "using": f"{column} > 5"}
+        return {"access/policies.yaml": {"gold.regions": {"enabled": True, "policies": {"p": rule}}}}
 
     tenant.apply({"access/groups.yaml": {"staff": {}}} | policy("total"))
     renamed = shop({"regions.sql": TOTALS.replace("total", "n")})
@@ -117,9 +117,9 @@ def test_the_earlier_days_of_a_view_are_never_deleted(tmp_path: Path) -> None:
 
 
 def test_a_built_in_pack_gives_way_to_a_table_of_the_same_apply(tenant: Tenant) -> None:
-    own = ENTITIES.format(pii="false", more="").replace("table: sale", "table: subscription")
-    files = {"packs/shop/entities.yaml": own, "packs/aws-partner/builtin.yaml": ""}
+    entities = ENTITIES.format(pii="false", more="").replace("table: sale", "table: subscription")
+    files = {"packs/shop/entities.yaml": entities, "packs/aws-partner/builtin.yaml": ""}
     assert tenant.apply(files) == ["create pack shop", "create pack aws-partner"]
     assert tenant.apply(files) == [] and rows(tenant, "SELECT email FROM subscription") == []
-    clash = {"packs/other/entities.yaml": own.replace("shop", "other").replace("Sale", "Other")}
+    clash = {"packs/other/entities.yaml": entities.replace("shop", "other").replace("Sale", "Other")}
     assert "belongs to entity Sale" in tenant.refused(clash)

@@ -57,12 +57,12 @@ def test_a_pack_plan_reports_definitions_and_a_revert_pins_what_was_loaded(lake:
     tenant.run("pack", "set", "shop", "factor=3")
 
     done = tenant.run("pack", "plan", bad)
-    actions = [(own["entity"], own["action"]) for own in json.loads(done.stdout)]
+    actions = [(entry["entity"], entry["action"]) for entry in json.loads(done.stdout)]
     assert actions == [("Sale", "nothing"), ("mart regions", "rebuild")]
     assert "rebuild view overall" in done.stderr and 'factor was set to "3" by hand' in done.stderr
     reset = str(tenant.directory(PACK | {"pack.settings.yaml": "factor: 1\n"}))
     changed = tenant.json("pack", "diff", reset)["definitions"]
-    assert {own["name"] for own in changed} == {"regions", "factor", "overall"}
+    assert {entry["name"] for entry in changed} == {"regions", "factor", "overall"}
 
     tenant.run("pack", "load", bad, "--pin")
     loaded = lake.cli("pack", "load", good, token=tenant.token, as_json=False)
@@ -70,7 +70,7 @@ def test_a_pack_plan_reports_definitions_and_a_revert_pins_what_was_loaded(lake:
     (suggested,) = re.findall(r"pack pin (\w+)", loaded.stdout)
     tenant.run("pack", "pin", suggested)
     tenant.run("pack", "load", str(tenant.directory(PACK | {"regions.sql": "SELECT 2 * 2 AS n"})))
-    shown = {own["path"]: own["content"] for own in tenant.json("pack", "show", "shop")}
+    shown = {entry["path"]: entry["content"] for entry in tenant.json("pack", "show", "shop")}
     assert shown["regions.sql"] == TOTALS
 
 
@@ -81,16 +81,16 @@ def test_definitions_are_checked_and_changed_together(tenant: Tenant) -> None:
     }
 
     def files(column: str) -> dict[str, Any]:
-        own = shop({"regions.sql": TOTALS.replace("total", column)}) | access
-        own |= view("a_top", "SELECT max(n) AS n FROM b_each")
-        return own | view("b_each", f"SELECT region, {column} AS n FROM regions;\n")
+        pack_files = shop({"regions.sql": TOTALS.replace("total", column)}) | access
+        pack_files |= view("a_top", "SELECT max(n) AS n FROM b_each")
+        return pack_files | view("b_each", f"SELECT region, {column} AS n FROM regions;\n")
 
     assert "view b_each" in tenant.refused(
         files("total") | view("b_each", "SELECT no FROM regions")
     )
     assert tenant.json("pack", "list") == []
-    made = tenant.apply(files("total"))
-    assert made[:3] == ["create pack shop", "create view a_top", "create view b_each"]
+    applied = tenant.apply(files("total"))
+    assert applied[:3] == ["create pack shop", "create view a_top", "create view b_each"]
     assert tenant.apply(files("total")) == []
 
     # Neither half of a renaming is valid alone.
@@ -135,10 +135,10 @@ def test_a_plan_tells_who_gains_what_is_rebuilt_and_what_moves(lake: Node) -> No
         "group staff, ann@example.com: gains note in silver.sale",
         "group staff, ann@example.com: loses email in silver.sale",
     }
-    assert [(own["action"], own["records"]) for own in effects["tables"]] == [("add_columns", 2)]
-    definitions = [(own["action"], own["name"]) for own in effects["definitions"]]
+    assert [(effect["action"], effect["records"]) for effect in effects["tables"]] == [("add_columns", 2)]
+    definitions = [(effect["action"], effect["name"]) for effect in effects["definitions"]]
     assert definitions == [("rebuild", "regions"), ("change", "sales.total")]
-    assert [(own["before"], own["after"]) for own in effects["metrics"]] == [("15", "16")]
+    assert [(effect["before"], effect["after"]) for effect in effects["metrics"]] == [("15", "16")]
     assert "private" not in json.dumps(plan) and tenant.export() == before
 
     tenant.apply(files)

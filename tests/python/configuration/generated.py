@@ -50,7 +50,7 @@ def share(tenant: Tenant, defined: Defined, rng: random.Random) -> None:
         f"CREATE POLICY small ON sale AS RESTRICTIVE USING (amount < {rng.randint(30, 90)})",
         'CREATE POLICY listed ON sale TO "All staff" USING (id IN (SELECT id FROM z_large))',
     ]
-    tenant.run("sql", "; ".join(statements + [own for own in optional if rng.random() < 0.7]))
+    tenant.run("sql", "; ".join(statements + [statement for statement in optional if rng.random() < 0.7]))
     if rng.random() < 0.5:
         # A SQL table is data, so the copy has only its rules.
         tenant.run("sql", "CREATE TABLE notes AS SELECT 1 AS id, 'x' AS body")
@@ -89,14 +89,14 @@ def integrate(tenant: Tenant, hooks: str, rng: random.Random) -> dict[str, str]:
 
 def answers(tenant: Tenant, defined: Defined, token: str) -> dict[str, list[str] | None]:
     """Returns the sorted rows of each query, or None if it is refused."""
-    found: dict[str, list[str] | None] = {}
+    by_query: dict[str, list[str] | None] = {}
     with psycopg.connect(**tenant.node.postgres(token), autocommit=True) as session:
         for query in defined.queries:
             try:
-                found[query] = sorted(map(str, session.execute(query).fetchall()))
+                by_query[query] = sorted(map(str, session.execute(query).fetchall()))
             except psycopg.errors.InsufficientPrivilege:
-                found[query] = None
-    return found
+                by_query[query] = None
+    return by_query
 
 
 def check_copy(node: Node, hooks: str, seed: int) -> None:
@@ -129,8 +129,8 @@ def check_copy(node: Node, hooks: str, seed: int) -> None:
         assert copy.apply(files, "--prune", **secrets) == [] and copy.history() == history
 
     defined.feed(node, copy.token)
-    own = answers(original, defined, original.token)
-    assert None not in own.values() and answers(copy, defined, copy.token) == own
+    expected = answers(original, defined, original.token)
+    assert None not in expected.values() and answers(copy, defined, copy.token) == expected
     for email in VIEWERS:
         was, now = (answers(of, defined, of.token_of(email)) for of in (original, copy))
         assert now == was, email

@@ -124,9 +124,9 @@ def test_a_sequence_keeps_its_counter(tenant: Tenant) -> None:
     def files(increment: int) -> dict[str, Any]:
         options = {"start": 10, "increment": increment}
         shared = column("shared", "bigint", default="nextval('ticket')")
-        own = [column("a", "serial", sequence=options), column("b", "int", identity="always")]
-        own[1]["sequence"] = options
-        return table(*own, shared) | {"sql/sequences.yaml": {"ticket": options}}
+        columns = [column("a", "serial", sequence=options), column("b", "int", identity="always")]
+        columns[1]["sequence"] = options
+        return table(*columns, shared) | {"sql/sequences.yaml": {"ticket": options}}
 
     for increment in (1, 5):
         assert len(tenant.apply(files(increment))) == 2 and tenant.apply(files(increment)) == []

@@ -62,8 +62,8 @@ class Tenant:
     def export(self) -> dict[str, str]:
         root = self.directory({})
         self.run("export", str(root))
-        found = (file for file in root.rglob("*") if file.is_file())
-        return {str(file.relative_to(root)): file.read_text() for file in found}
+        paths = (file for file in root.rglob("*") if file.is_file())
+        return {str(file.relative_to(root)): file.read_text() for file in paths}
 
     def attempt(
         self, files: Mapping[str, object], *flags: str, **secrets: str
@@ -85,12 +85,12 @@ class Tenant:
 
     def history(self) -> list[Any]:
         """Returns the audit entries of the tenant's own users, which every change adds to."""
-        return [own for own in self.json("audit", "--limit", "1000") if self.email in str(own)]
+        return [entry for entry in self.json("audit", "--limit", "1000") if self.email in str(entry)]
 
     def token_of(self, email: str) -> str:
         return str(self.json("token", "create", "--user", email)["secret"])
 
     def folder(self, *records: Mapping[str, object]) -> str:
         folder = Path(tempfile.mkdtemp(dir=self.node.source))
-        (folder / "1.ndjson").write_text("".join(json.dumps(own) + "\n" for own in records))
+        (folder / "1.ndjson").write_text("".join(json.dumps(record) + "\n" for record in records))
         return str(folder)

@@ -46,17 +46,17 @@ def test_pages_are_accessible_in_both_themes_and_fit_a_phone(
         screenshot(page, f"light {name}")
         # axe needs seconds for a full grid, whose rows are all alike.
         page.locator("tbody tr:nth-child(n+5)").evaluate_all("all => all.forEach(r => r.remove())")
-        found = axe(page)
+        violations = axe(page)
         page.emulate_media(color_scheme="dark")
-        found += axe(page, "color-contrast")
+        violations += axe(page, "color-contrast")
         screenshot(page, f"dark {name}")
         page.set_viewport_size(NARROW)
         if page.evaluate("document.documentElement.scrollWidth > innerWidth"):
-            found.append("wider than the screen")
+            violations.append("wider than the screen")
         screenshot(page, f"narrow {name}")
-        print(link, found, flush=True)
-        if found:
-            faults[link] = found
+        print(link, violations, flush=True)
+        if violations:
+            faults[link] = violations
     assert not faults, faults
 
 

@@ -37,10 +37,10 @@ def crawl(client: Client, *start: str, alike: str = "load") -> dict[str, Reply]:
         if reply.status == 200 and reply.headers.get_content_type() != "text/html":
             continue
         pages[link] = reply
-        for found in map(html.unescape, re.findall(r'<a\b[^>]*\bhref="(/[^"]*)', reply.text)):
-            if (kind := kind_of(found, alike)) not in kinds:
+        for href in map(html.unescape, re.findall(r'<a\b[^>]*\bhref="(/[^"]*)', reply.text)):
+            if (kind := kind_of(href, alike)) not in kinds:
                 kinds.add(kind)
-                links.append(found)
+                links.append(href)
     return pages
 
 

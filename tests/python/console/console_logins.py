@@ -47,8 +47,8 @@ def accept(client: Client, code: str, password: str = PASSWORD) -> Reply:
 
 
 def with_password(client: Client, email: str, password: str = PASSWORD, **fields: str) -> Reply:
-    given = {"method": "password", "email": email, "password": password, "next": "/find"}
-    return client.post("/login", given | fields)
+    form = {"method": "password", "email": email, "password": password, "next": "/find"}
+    return client.post("/login", form | fields)
 
 
 def begin(client: Client, tenant: str, provider: MockProvider, **claims: Any) -> str:

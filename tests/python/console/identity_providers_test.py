@@ -49,8 +49,8 @@ class Directory:
         process = Laptop(self.site, home).start("login", "--tenant", self.slug, *flags)
         try:
             line = next(line for line in process.stderr if self.mock.url not in line)
-            assert (found := re.match(r"open (\S+/approve\S+) and confirm", line)), line
-            yield process, found[1]
+            assert (match := re.match(r"open (\S+/approve\S+) and confirm", line)), line
+            yield process, match[1]
         finally:
             process.kill()
 

@@ -92,8 +92,8 @@ def test_a_viewer_of_a_pinned_metric_gets_updates_until_the_session_ends(
 
 def checked_at(node: Node, sales: Sales, month: str) -> str | None:
     text = Site(node).http(sales.token).get(f"/close?month={month}").text
-    found = re.search(r'Last compared with the current figures <time datetime="([^"]+)"', text)
-    return found and found[1]
+    match = re.search(r'Last compared with the current figures <time datetime="([^"]+)"', text)
+    return match and match[1]
 
 
 def test_a_restart_repeats_no_check(tmp_path: Path) -> None:

@@ -32,14 +32,14 @@ def test_an_address_is_one_user_and_can_change(site: Site) -> None:
 
 
 def test_a_tenant_keeps_an_administrator(site: Site) -> None:
-    first, own = site.tenant("lonely"), "user@lonely.example"
+    first, user_email = site.tenant("lonely"), "user@lonely.example"
     for verb, flag in (
         ("update", "--role=analyst"),
         ("update", "--status=suspended"),
         ("delete", "--yes"),
     ):
-        assert "last administrator" in refusal(site, first, "user", verb, own, flag)
-    tokens = {own: first, "admin@lonely.example": site.user("lonely", "admin")}
+        assert "last administrator" in refusal(site, first, "user", verb, user_email, flag)
+    tokens = {user_email: first, "admin@lonely.example": site.user("lonely", "admin")}
 
     def resign(email: str) -> str:
         return refusal(site, tokens[email], "user", "update", email, "--role=analyst")

@@ -63,9 +63,9 @@ def text_of(markup: str) -> str:
 
 
 def first(pattern: str, markup: str) -> str:
-    found = re.search(pattern, markup, re.DOTALL)
-    assert found, text_of(markup.partition("<main")[2])
-    return html.unescape(found[1])
+    match = re.search(pattern, markup, re.DOTALL)
+    assert match, text_of(markup.partition("<main")[2])
+    return html.unescape(match[1])
 
 
 def cells(page: str) -> list[list[str]]:

@@ -16,8 +16,8 @@ def blocks(page: str) -> dict[str, str]:
 
 def amount(block: str) -> str:
     """Returns the exact value of a figure."""
-    (found,) = re.findall(r'class="amount" title="([^"]*)"', block)
-    return html.unescape(found)
+    (title,) = re.findall(r'class="amount" title="([^"]*)"', block)
+    return html.unescape(title)
 
 
 def marks(block: str) -> dict[str, str]:
@@ -27,8 +27,8 @@ def marks(block: str) -> dict[str, str]:
 
 
 def rows(block: str) -> list[list[str]]:
-    found = re.findall("<tr>(.*?)</tr>", block.partition("<tbody>")[2], re.DOTALL)
-    return [[words(cell) for cell in re.findall("<t[dh].*?</t[dh]>", row)] for row in found]
+    table_rows = re.findall("<tr>(.*?)</tr>", block.partition("<tbody>")[2], re.DOTALL)
+    return [[words(cell) for cell in re.findall("<t[dh].*?</t[dh]>", row)] for row in table_rows]
 
 
 def dollars(value: object) -> str:

@@ -128,14 +128,14 @@ SALES = [sale(id) for id in range(1, 120)]
 
 
 def totals(key: Callable[[Sale], str]) -> dict[str, str]:
-    found: Counter[str] = Counter()
-    for one in SALES:
-        found[key(one)] += one["amount"]
-    return {name: dollars(total) for name, total in found.items() if total}
+    sums: Counter[str] = Counter()
+    for sale in SALES:
+        sums[key(sale)] += sale["amount"]
+    return {name: dollars(total) for name, total in sums.items() if total}
 
 
 def total(**chosen: Any) -> int:
-    return sum(one["amount"] for one in SALES if chosen.items() <= one.items())
+    return sum(sale["amount"] for sale in SALES if chosen.items() <= sale.items())
 
 
 @dataclass
@@ -147,7 +147,7 @@ class Shop:
 
     def load(self, sales: list[Sale]) -> None:
         with (file := self.folder / "sale.csv").open("w") as out:
-            csv.writer(out).writerows([sales[0], *(one.values() for one in sales)])
+            csv.writer(out).writerows([sales[0], *(sale.values() for sale in sales)])
         self.site.cli(self.token, "load", file, "--key", "id")
 
 
@@ -179,7 +179,7 @@ def test_each_kind_of_block(shop: Shop) -> None:
     assert marks(shown["Stacks"]) == by_month and ">Mar</text>" in shown["Stacks"]
     by_buyer = totals(lambda s: f"{s['customer_name']}, {STAGES[s['stage']]}")
     assert by_buyer.items() <= marks(shown["Buyers: all/any?"]).items()
-    counts = Counter(one["stage"] for one in [*SALES, UNPRICED])
+    counts = Counter(sale["stage"] for sale in [*SALES, UNPRICED])
     assert [*marks(shown["Funnel"]).items()] == [(STAGES[s], str(counts[s])) for s in STAGES]
     assert [
         *map(html.unescape, re.findall('<td class="shade[^>]*title="(.*?)"', shown["Grid"]))
@@ -188,10 +188,10 @@ def test_each_kind_of_block(shop: Shop) -> None:
         for reseller in ("North", "South", None)
         for stage in STAGES
     ]
-    sold = sum(max(one["amount"], 0) for one in SALES)
+    sold = sum(max(sale["amount"], 0) for sale in SALES)
     steps = {"Sold": sold, "Refunded": total() - sold, "Kept": total()}
     assert {k: float(v.replace(",", "")) for k, v in marks(shown["Steps"]).items()} == steps
-    largest = sorted(SALES, key=lambda one: (-one["amount"], one["id"]))[:3]
+    largest = sorted(SALES, key=lambda sale: (-sale["amount"], sale["id"]))[:3]
     assert rows(shown["Largest"]) == [
         [str(s["id"]), s["customer_name"], f"{s['sold_on']:%d %b %Y}", str(s["amount"])]
         for s in largest
@@ -206,14 +206,14 @@ def test_bars_stack_only_what_adds_up(shop: Shop) -> None:
     assert [title for title, body in shown.items() if "chart lines" in body] == ["Monthly"]
     # The parts of a stack have one vertical position.
     places = {title: re.findall(r'<svg y="(\d+)"', body) for title, body in shown.items()}
-    assert [title for title, own in places.items() if len(set(own)) < len(own)] == [
+    assert [title for title, members in places.items() if len(set(members)) < len(members)] == [
         "Sums",
         "Declared",
     ]
     buyers = defaultdict(set)
-    for one in [*SALES, UNPRICED]:
-        buyers[f"{one['reseller'] or 'Direct'}, {STAGES[one['stage']]}"].add(one["customer_name"])
-    assert marks(shown["Buyers"]) == {name: str(len(own)) for name, own in buyers.items()}
+    for sale in [*SALES, UNPRICED]:
+        buyers[f"{sale['reseller'] or 'Direct'}, {STAGES[sale['stage']]}"].add(sale["customer_name"])
+    assert marks(shown["Buyers"]) == {name: str(len(members)) for name, members in buyers.items()}
     assert len(places["Averages"]) == len(places["Ratios"]) == len(buyers)
 
 
@@ -225,7 +225,7 @@ def test_a_warning_names_its_customer(shop: Shop) -> None:
 def test_a_limited_list_warns_of_the_rows_beyond_it(shop: Shop) -> None:
     page = shop.web.get("/reports/long").text
     top = blocks(page)["Top"]
-    largest = sorted({total(customer_name=one["customer_name"]) for one in SALES})[:-3:-1]
+    largest = sorted({total(customer_name=sale["customer_name"]) for sale in SALES})[:-3:-1]
     assert [row[1] for row in rows(top)] == [*map(dollars, largest)]
     assert "first 2 rows" in top and "This concerns Gorse." in words(page)
 
@@ -234,7 +234,7 @@ def test_the_filter_and_the_period_apply_to_all_blocks(shop: Shop) -> None:
     page = shop.web.get("/reports/shop?f=reseller&range=2025-Q1").text
     shown = blocks(page)
     chosen = [s for s in SALES if s["reseller"] is None and s["sold_on"].month <= 3]
-    assert amount(shown["Takings"]) == dollars(sum(one["amount"] for one in chosen))
+    assert amount(shown["Takings"]) == dollars(sum(sale["amount"] for sale in chosen))
     assert {row[2][3:6] for row in rows(shown["Largest"])} <= {"Jan", "Feb"}
     assert "Not filtered by Reseller" in shown["Largest"] and "Gorse" not in page
     assert 'value="reseller" selected>Direct<' in page

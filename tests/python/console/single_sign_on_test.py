@@ -105,9 +105,9 @@ def test_the_cli_uses_the_device_flow(
     login = laptop.start("login", "--tenant=corp")
     try:
         prompt = login.stderr.readline()
-        assert (found := re.match(r"open (\S+) and confirm the code (\S+)", prompt)), prompt
-        page.goto(found[1])
-        expect(page.locator("code")).to_have_text(found[2])
+        assert (match := re.match(r"open (\S+) and confirm the code (\S+)", prompt)), prompt
+        page.goto(match[1])
+        expect(page.locator("code")).to_have_text(match[2])
         page.get_by_role("button", name="Continue").click()
         company.approve(page, "bo", "sales")
         assert "signed in to corp as bo@corp.example" in str(login.communicate(timeout=60))

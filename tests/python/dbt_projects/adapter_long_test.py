@@ -38,8 +38,8 @@ def environment(node: Node) -> dict[str, str]:
 
 
 def test_every_package_is_classified(installed: Path) -> None:
-    found = {path.parent.name for path in installed.glob("*/*.py")}
-    assert found == {*SUITES["packages"], *SUITES["inapplicable"]}
+    packages = {path.parent.name for path in installed.glob("*/*.py")}
+    assert packages == {*SUITES["packages"], *SUITES["inapplicable"]}
 
 
 @pytest.mark.parametrize("package", SUITES["packages"])

@@ -131,17 +131,17 @@ def test_a_small_change_writes_little_and_a_lost_file_loses_only_its_rows(tmp_pa
         return {p for p in node.lake.glob("gold/*/*/*/*.*") if p.parent.name != "_iceberg"}
 
     with Server(tmp_path) as node:
-        ours = Tenant(node)
+        tenant = Tenant(node)
         node.back_up()
-        ours.sql("CREATE TABLE t AS SELECT n, md5(n::text) FROM generate_series(1, 50000) n")
+        tenant.sql("CREATE TABLE t AS SELECT n, md5(n::text) FROM generate_series(1, 50000) n")
         (whole,) = files()
-        ours.sql("CREATE TEMP TABLE u AS TABLE t", "BEGIN; INSERT INTO t TABLE u; ROLLBACK")
+        tenant.sql("CREATE TEMP TABLE u AS TABLE t", "BEGIN; INSERT INTO t TABLE u; ROLLBACK")
         wait_until("uncommitted files are deleted", lambda: files() == {whole})
         node.set_clock(1)
-        ours.sql("ALTER TABLE t ADD x int", "UPDATE t SET x = 1 WHERE n = 7")
+        tenant.sql("ALTER TABLE t ADD x int", "UPDATE t SET x = 1 WHERE n = 7")
         assert sum(p.stat().st_size for p in files() - {whole}) < whole.stat().st_size / 50
-        assert ours.sql("SELECT count(*), sum(x) FROM t") == [(50000, 1)]
+        assert tenant.sql("SELECT count(*), sum(x) FROM t") == [(50000, 1)]
         (small,) = (p for p in files() - {whole} if p.suffix == ".parquet")
         small.unlink()
         assert "49999 of 50000" in str(node.restore()["gold_refused"])
-        assert ours.sql("DELETE FROM t WHERE n = 1", "SELECT count(*) FROM t") == [(49998,)]
+        assert tenant.sql("DELETE FROM t WHERE n = 1", "SELECT count(*) FROM t") == [(49998,)]

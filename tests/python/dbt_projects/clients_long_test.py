@@ -72,13 +72,13 @@ def test_copy_formats_and_errors(ours: Tenant, theirs: Database) -> None:
         except psycopg.Error as error:
             return error.sqlstate
 
-    with ours.connect() as own, theirs.connect() as reference:
-        for c in (own, reference):
+    with ours.connect() as connection, theirs.connect() as reference:
+        for c in (connection, reference):
             c.execute("CREATE TABLE t (n int, s text)")
         for options, data in COPIES:
             for size in (1, 1_000):
                 expected = outcome(reference, options, data, size)
-                assert outcome(own, options, data, size) == expected, (options, data)
+                assert outcome(connection, options, data, size) == expected, (options, data)
 
 
 def test_a_failed_copy_stores_nothing(ours: Tenant) -> None:
@@ -139,11 +139,11 @@ def test_parameter_types(ours: Tenant, theirs: Database) -> None:
         assert described.nparams, described.error_message
         return [described.param_type(at) for at in range(described.nparams)]
 
-    with ours.connect() as own, theirs.connect() as reference:
-        for c in (own, reference):
+    with ours.connect() as connection, theirs.connect() as reference:
+        for c in (connection, reference):
             c.execute("CREATE TABLE t (n int, day date, id uuid)")
-        found, expected = ({sql: types(c, sql) for sql in PARAMETERS} for c in (own, reference))
-    assert found == expected
+        actual, expected = ({sql: types(c, sql) for sql in PARAMETERS} for c in (connection, reference))
+    assert actual == expected
 
 
 @pytest.mark.parametrize("kind", ["TABLE", "MATERIALIZED VIEW"])
@@ -210,11 +210,11 @@ def test_only_a_models_own_grants_end_with_it(ours: Tenant) -> None:
 
 def test_guarded_subqueries_aliases_and_bytes(ours: Tenant, theirs: Database) -> None:
     columns = "id int, kind text, n int, price numeric, ok boolean, day date, at timestamptz"
-    with ours.connect() as own, theirs.connect() as reference:
-        for c in (own, reference):
+    with ours.connect() as connection, theirs.connect() as reference:
+        for c in (connection, reference):
             c.execute(f"CREATE TABLE item ({columns})")
             with c.cursor().copy("COPY item FROM STDIN CSV") as copy:
                 copy.write((ROOT / "storage/query/src/tests/answers/item.csv").read_bytes())
         for sql in Path(__file__).with_name("queries.sql").read_text().splitlines():
-            found, expected = (sorted(c.execute(sql), key=repr) for c in (own, reference))
-            assert found == expected, sql
+            actual, expected = (sorted(c.execute(sql), key=repr) for c in (connection, reference))
+            assert actual == expected, sql

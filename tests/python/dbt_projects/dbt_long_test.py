@@ -110,8 +110,8 @@ def test_models_have_lineage_metrics_and_iceberg(ours: Tenant, tmp_path: Path) -
     assert published().metadata.table_uuid == first.metadata.table_uuid
     assert published().scan().to_arrow().num_rows == 5
     for command in ("lineage walk gold.customers", "explain row gold.customers id=2"):
-        found = node.cli(*command.split()).stdout
-        assert "silver.orders" in found and "raw_payments" in found, found
+        output = node.cli(*command.split()).stdout
+        assert "silver.orders" in output and "raw_payments" in output, output
     project.run(ours, "build --full-refresh --select +stg_shop__customers")
     assert ours.sql("SELECT MEASURE(known) FROM metrics.people") == [(3,)]
     assert "pack figures" in ours.error("DROP TABLE raw_customers CASCADE")

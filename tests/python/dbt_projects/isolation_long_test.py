@@ -110,7 +110,7 @@ def run(database: Database, begin: str, schedule: str) -> Outcome:
                     break
             else:
                 step.result()
-    outcome.reads = {name: own.reads for name, own in running.items() if own.has_committed}
+    outcome.reads = {name: transaction.reads for name, transaction in running.items() if transaction.has_committed}
     outcome.rows = sorted(database.sql(ALL))
     return outcome
 

@@ -28,22 +28,22 @@ def test_reads_and_writes_agree_beside_another_writer(ours: Tenant) -> None:
 def test_a_changed_definition_keeps_the_snapshot(ours: Tenant) -> None:
     ours.sql("CREATE TABLE t (n int PRIMARY KEY); INSERT INTO t VALUES (1)")
     begin = "BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE t"
-    with ours.connect() as own:
-        own.execute(begin)
+    with ours.connect() as connection:
+        connection.execute(begin)
         ours.sql("INSERT INTO t VALUES (2)")
-        own.execute("ALTER TABLE t ADD note text; UPDATE t SET note = 'seen'")
-        assert own.execute("TABLE t").fetchall() == [(1, "seen")]
-        own.execute("COMMIT")
+        connection.execute("ALTER TABLE t ADD note text; UPDATE t SET note = 'seen'")
+        assert connection.execute("TABLE t").fetchall() == [(1, "seen")]
+        connection.execute("COMMIT")
         assert ours.sql("SELECT * FROM t ORDER BY n") == [(1, "seen"), (2, None)]
 
         # Constraints still apply to the rows that the snapshot hides.
-        own.execute(begin)
+        connection.execute(begin)
         ours.sql("INSERT INTO t VALUES (3)")
-        own.execute("ALTER TABLE t ADD CHECK (n > 0); INSERT INTO t VALUES (3)")
+        connection.execute("ALTER TABLE t ADD CHECK (n > 0); INSERT INTO t VALUES (3)")
         with pytest.raises(psycopg.errors.SerializationFailure):
-            own.execute("COMMIT")
-        own.execute(begin)
+            connection.execute("COMMIT")
+        connection.execute(begin)
         ours.sql("INSERT INTO t VALUES (4)")
         with pytest.raises(psycopg.errors.CheckViolation):
-            own.execute("ALTER TABLE t ADD CHECK (n < 4)")
+            connection.execute("ALTER TABLE t ADD CHECK (n < 4)")
     assert ours.error("BEGIN", "DROP TABLE t", "TABLE t").startswith("42P01")

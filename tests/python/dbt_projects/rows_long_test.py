@@ -77,8 +77,8 @@ def test_a_ctid_outlasts_the_writes_of_its_transaction(ours: Tenant) -> None:
         for n in range(10, 40):
             c.execute("INSERT INTO t VALUES (%s, repeat('x', 100000))", [n])
         delete = "DELETE FROM t WHERE ctid = %s RETURNING n"
-        found = [c.execute(delete, [places[n]]).fetchall() for n in (4, 2, 2, 3)]
-        assert found == [[], [(2,)], [], [(3,)]]
+        deleted = [c.execute(delete, [places[n]]).fetchall() for n in (4, 2, 2, 3)]
+        assert deleted == [[], [(2,)], [], [(3,)]]
         c.execute("COMMIT")
     assert ours.sql("SELECT min(n), count(*) FROM t") == [(1, 31)]
 
@@ -114,7 +114,7 @@ def test_a_ctid_has_postgresqls_type_and_order(ours: Tenant) -> None:
         query = "SELECT ctid FROM t WHERE n = 30000"
         cursor = c.execute(query)
         [(text,)] = cursor
-        assert [(own.name, own.type_code) for own in cursor.description or []] == [("ctid", 27)]
+        assert [(column.name, column.type_code) for column in cursor.description or []] == [("ctid", 27)]
         block, offset = map(int, re.findall(r"\d+", text))
         [(binary,)] = c.execute(query, binary=True)
         assert binary == block.to_bytes(4) + offset.to_bytes(2)

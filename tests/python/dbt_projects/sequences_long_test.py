@@ -74,27 +74,27 @@ def test_an_erasure_neither_takes_values_nor_misses_numbered_rows(ours: Tenant) 
 
 def test_values_continue_after_a_restore_and_an_undelete(tmp_path: Path) -> None:
     def insert() -> None:
-        ours.sql("INSERT INTO t (n) VALUES (0)")
+        tenant.sql("INSERT INTO t (n) VALUES (0)")
 
     with Server(tmp_path) as node:
-        ours = Tenant(node)
-        ours.sql("CREATE TABLE t (id serial PRIMARY KEY, n int)")
+        tenant = Tenant(node)
+        tenant.sql("CREATE TABLE t (id serial PRIMARY KEY, n int)")
         insert()
         node.back_up()
-        assert ours.sql("SELECT nextval('t_id_seq')") == [(2,)]
-        with ours.connect() as late:
+        assert tenant.sql("SELECT nextval('t_id_seq')") == [(2,)]
+        with tenant.connect() as late:
             late.execute("BEGIN; INSERT INTO t (n) VALUES (0)")
             insert()
             late.execute("COMMIT")
-        assert ours.sql("CREATE SEQUENCE s", "SELECT nextval('s')") == [(1,)]
+        assert tenant.sql("CREATE SEQUENCE s", "SELECT nextval('s')") == [(1,)]
         node.restore()
-        assert ours.sql("SELECT nextval('s')") == [(2,)]
+        assert tenant.sql("SELECT nextval('s')") == [(2,)]
         insert()
         # The first value of a sequence deletes the counters that nothing needs.
-        ours.sql("DROP TABLE t", "CREATE SEQUENCE other", "SELECT nextval('other')")
+        tenant.sql("DROP TABLE t", "CREATE SEQUENCE other", "SELECT nextval('other')")
         node.cli("table", "undelete", "gold.t")
         insert()
-        assert ours.sql("SELECT id FROM t ORDER BY 1") == [(1,), (3,), (4,), (5,), (6,)]
+        assert tenant.sql("SELECT id FROM t ORDER BY 1") == [(1,), (3,), (4,), (5,), (6,)]
 
 
 def test_two_nodes_share_a_sequence_and_validate_reads(tmp_path: Path) -> None:

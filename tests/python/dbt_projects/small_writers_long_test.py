@@ -31,19 +31,19 @@ def test_writers_succeed_through_all_nodes(tmp_path: Path) -> None:
 
 def test_a_new_day_copies_nothing_and_a_restore_loses_nothing(tmp_path: Path) -> None:
     with Server(tmp_path) as node:
-        ours = Tenant(node)
+        tenant = Tenant(node)
 
         def stored() -> set[Path]:
             return {path for path in (node.lake / "gold").rglob("*.parquet")}
 
-        ours.sql("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (-1)")
+        tenant.sql("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (-1)")
         node.back_up()
         first = stored()
         node.set_clock(1)
-        ours.sql("INSERT INTO t VALUES (-2)")
+        tenant.sql("INSERT INTO t VALUES (-2)")
         (added,) = stored() - first
         assert {path.parent for path in first} == {added.parent}
-        at_once([ours], insert)
+        at_once([tenant], insert)
         assert not node.restore()["gone"]
-        assert ours.sql("SELECT count(*) FROM t") == [(5 * WRITERS + 2,)]
-        assert ours.error("INSERT INTO t VALUES (-1)").startswith("23505")
+        assert tenant.sql("SELECT count(*) FROM t") == [(5 * WRITERS + 2,)]
+        assert tenant.error("INSERT INTO t VALUES (-1)").startswith("23505")

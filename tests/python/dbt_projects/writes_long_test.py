@@ -183,21 +183,21 @@ def test_an_erasure_reaches_inserted_rows_and_their_copies(ours: Tenant) -> None
 
 def test_only_committed_rows_survive_a_crash_and_a_restore(tmp_path: Path) -> None:
     with Server(tmp_path) as node:
-        ours = Tenant(node)
+        tenant = Tenant(node)
         node.back_up()
-        ours.sql("CREATE SCHEMA s; CREATE TABLE s.t (a int); INSERT INTO s.t VALUES (1)")
+        tenant.sql("CREATE SCHEMA s; CREATE TABLE s.t (a int); INSERT INTO s.t VALUES (1)")
         for first in ("TRUNCATE s.t;", ""):
             node.kill()
             node.start(crash_at="sql.tables.built")
-            ours.error(f"{first} INSERT INTO s.t VALUES (2)")
+            tenant.error(f"{first} INSERT INTO s.t VALUES (2)")
             wait_until("the crash", lambda: not node.alive())
         node.restore("--replay-journal")
-        assert ours.sql("INSERT INTO s.t VALUES (3)", "SELECT a FROM s.t ORDER BY 1") == [
+        assert tenant.sql("INSERT INTO s.t VALUES (3)", "SELECT a FROM s.t ORDER BY 1") == [
             (1,),
             (3,),
         ]
         node.set_clock(40)
-        assert ours.sql("SELECT sum(a) FROM s.t") == [(4,)]
+        assert tenant.sql("SELECT sum(a) FROM s.t") == [(4,)]
 
 
 def test_tables_are_built_through_all_nodes_at_once(tmp_path: Path) -> None:

@@ -154,8 +154,8 @@ def test_install_replace_and_restore(kubernetes: Kubernetes) -> None:
     def wait_for_voters(*ids: int) -> None:
         def check() -> bool:
             kubernetes.run_pods()
-            found = [(m["id"], m["state"], m["voter"]) for m in pods[1].members(token)]
-            return found == [(n, "active", True) for n in ids] and pods[0].is_ready()
+            states = [(m["id"], m["state"], m["voter"]) for m in pods[1].members(token)]
+            return states == [(n, "active", True) for n in ids] and pods[0].is_ready()
 
         wait_until(f"the members are {ids}", check, 120)
 

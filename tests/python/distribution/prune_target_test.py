@@ -36,8 +36,8 @@ class Project:
 
     def run(self, *command: str | Path, **variables: str) -> str:
         inherited = {k: v for k, v in os.environ.items() if not k.startswith("CARGO_BUILD")}
-        own = {"CARGO_TARGET_DIR": str(self.target), "CARGO_INCREMENTAL": "1"}
-        environment = inherited | own | variables
+        cargo_variables = {"CARGO_TARGET_DIR": str(self.target), "CARGO_INCREMENTAL": "1"}
+        environment = inherited | cargo_variables | variables
         done = subprocess.run(
             command,
             cwd=self.root / "app",

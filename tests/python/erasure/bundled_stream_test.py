@@ -32,14 +32,14 @@ def test_a_small_change_writes_two_objects_that_iceberg_readers_never_see(node: 
     before = stream.objects()
     stream.push(*others(5, 10, version=2), REJECTED)
     written = [key for key in stream.objects() - before if "/_iceberg/" not in key]
-    own = sorted(key for key in written if key.startswith("bundles/"))
-    parts = [list(bundles.parts((node.lake / key).read_bytes())) for key in own]
+    bundle_keys = sorted(key for key in written if key.startswith("bundles/"))
+    parts = [list(bundles.parts((node.lake / key).read_bytes())) for key in bundle_keys]
     bronze, silver = ([key.rpartition(".")[2] for key in keys] for keys in parts)
     assert bronze == ["parquet"] * 3, parts
     # Each data file with updated rows has a deletion vector.
     assert set(silver) == {"parquet", "run", "puffin"} and silver.count("parquet") == 2, parts
     # A table's first snapshot is not delayed, and extracts its files.
-    assert all(bundles.place(key) for key in set(written) - set(own)), written
+    assert all(bundles.place(key) for key in set(written) - set(bundle_keys)), written
 
     states = {state["table"]: state["path"] for state in node.json("table", "publish")}
     for table in TABLES:

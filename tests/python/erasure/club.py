@@ -49,8 +49,8 @@ Record = dict[str, Any] | str
 
 
 def member(number: int, **fields: Any) -> dict[str, Any]:
-    own = {"id": number, "v": 1, "email": f"m{number}@example.com", "name": f"Member {number}"}
-    return {**own, "city": "Oslo", "fee": 7, **fields}
+    identity = {"id": number, "v": 1, "email": f"m{number}@example.com", "name": f"Member {number}"}
+    return {**identity, "city": "Oslo", "fee": 7, **fields}
 
 
 class Club:

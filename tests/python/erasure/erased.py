@@ -16,7 +16,7 @@ from lance.file import LanceFileReader
 def decoded(path: pathlib.Path, part: bytes | None = None) -> bytes:
     raw = path.read_bytes() if part is None else part
     if part is None and path.suffix == ".bundle":
-        return raw + b"".join(decoded(path, own) for own in parts(raw).values())
+        return raw + b"".join(decoded(path, content) for content in parts(raw).values())
     # A file that is still being written has no footer yet, so only its raw bytes are searched.
     if raw.startswith(b"PAR1") and raw.endswith(b"PAR1"):
         return raw + repr(pyarrow.parquet.ParquetFile(io.BytesIO(raw)).read().to_pydict()).encode()
@@ -36,11 +36,11 @@ def decoded(path: pathlib.Path, part: bytes | None = None) -> bytes:
 
 def holders(directory: pathlib.Path, marker: str) -> list[str]:
     """Returns the files that contain the marker in any case."""
-    found = []
+    matching = []
     # Unlike `rglob`, `os.walk` continues if the node removes the folder of an unpacked segment.
     paths = (pathlib.Path(top, name) for top, _, names in os.walk(directory) for name in names)
     for path in sorted(paths):
         with contextlib.suppress(FileNotFoundError):
             if path.is_file() and marker.lower().encode() in decoded(path).lower():
-                found.append(str(path.relative_to(directory)))
-    return found
+                matching.append(str(path.relative_to(directory)))
+    return matching

@@ -103,10 +103,10 @@ def test_a_key_that_passes_to_another_address_is_kept(node: Node) -> None:
 
 def test_any_identifier_spares_the_other_owners_of_a_key(node: Node) -> None:
     club = Club(node)
-    header, own = "id,name,badge,title", f"Ines Roa,{club.marker},Head of Sales"
-    load(club, f"{header} / 1,{own} / 2,{own} / 3,{own} / 4,Kai,b-4,Clerk")
+    header, person = "id,name,badge,title", f"Ines Roa,{club.marker},Head of Sales"
+    load(club, f"{header} / 1,{person} / 2,{person} / 3,{person} / 4,Kai,b-4,Clerk")
     later = "1,Lea,b-1,Head of Sales / 2,Max,,Clerk / 3,Ines Roa,b-3,Director / 5,Kai,b-4,Clerk"
-    load(club, f"{header} / {later} / 4,{own}")
+    load(club, f"{header} / {later} / 4,{person}")
     assert exceptions(club.erase("--subject", f"badge={club.marker}")) == {"keys": ["silver.staff"]}
     assert (names(node), club.holders()) == (["Kai", "Kai", "Lea", "Max"], [])
     assert "erasure" in load(club, f"{header} / 3,Ines Roa,b-9,Clerk")
@@ -118,9 +118,9 @@ def test_any_identifier_spares_the_other_owners_of_a_key(node: Node) -> None:
 def test_another_name_is_enough_to_take_any_erased_key(node: Node) -> None:
     club = Club(node)
     header = "id,name,badge,title,phone"
-    own = f"Ines Roa,{club.marker},Head of Sales,+34 600 100 200"
+    person = f"Ines Roa,{club.marker},Head of Sales,+34 600 100 200"
     keys = ["5", "desk-west", "desk-east", "ines", "8", "9"]
-    load(club, " / ".join([header, *(f"{key},{own}" for key in keys)]))
+    load(club, " / ".join([header, *(f"{key},{person}" for key in keys)]))
     club.erase("--subject", club.marker, "--other-rows", "erase")
     others = "5,Ines Berg,,, / desk-west,Kai,,Head of Sales,"
     same = "desk-east,Ines Roa,,, / ines,Ines Vega,,, / 8,I. Vega,,,+34 600 100 200 / 9,,,Clerk,"
@@ -140,8 +140,8 @@ def test_a_row_without_a_name_passes_to_another_identifier(node: Node) -> None:
 
 def test_a_version_number_does_not_make_two_people_one(node: Node) -> None:
     club = Club(node).fill()
-    own = {"email": club.email, "name": club.marker}
-    club.read([member(7, v=4), member(1, v=2, **own), member(2, v=2, fee="x", **own)])
+    identity = {"email": club.email, "name": club.marker}
+    club.read([member(7, v=4), member(1, v=2, **identity), member(2, v=2, fee="x", **identity)])
     assert "keys" in exceptions(club.erase())
     assert names(node, "member") == ["Member 1", "Member 2", "Member 7"]
 

@@ -48,7 +48,7 @@ def test_a_salespersons_deals_stay(club: Club) -> None:
     node.cli("sql", "CREATE TABLE won AS SELECT id, owner_email, amount FROM deals")
     node.cli("sql", f"INSERT INTO won VALUES (9, '{club.email}', 1)")
     planned = node.json("erase", "plan", "--subject", club.email)["tables"]
-    counts = {own["table"]: (own["rows"], own["cleared"]) for own in planned}
+    counts = {entry["table"]: (entry["rows"], entry["cleared"]) for entry in planned}
     assert (counts["silver.staff"], counts["silver.deals"]) == ((1, 0), (0, 3))
 
     assert "mentions" not in [exception["kind"] for exception in club.erase()["exceptions"]]

@@ -94,6 +94,6 @@ def test_an_equal_row_of_someone_else_is_kept(club: Club, node: Node, source: st
     ]
     run(node, source.format(email=club.email), "UPDATE users SET city = 'Porto' WHERE id = 2")
     run(node, "CREATE TABLE x (city text)")
-    run(node, *(f"WITH d AS ({own} RETURNING city) INSERT INTO x TABLE d" for own in changes))
+    run(node, *(f"WITH d AS ({change} RETURNING city) INSERT INTO x TABLE d" for change in changes))
     club.erase()
     assert column(node, "city", "x") == ["Lisbon"] * 3

@@ -94,8 +94,8 @@ class Shop:
         assert self.node.settled(run, self.tenant)["status"] == "succeeded"
 
     def person(self, version: int, **fields: Any) -> dict[str, Any]:
-        own = {"id": f"{self.marker}-1", "v": version, "name": f"{self.marker} {version}"}
-        return {**own, "account": "a1", "spent": 1000, **fields}
+        identity = {"id": f"{self.marker}-1", "v": version, "name": f"{self.marker} {version}"}
+        return {**identity, "account": "a1", "spent": 1000, **fields}
 
     def fill(self) -> None:
         """Stores the person as live, superseded, late, deleted and rejected records."""
@@ -131,8 +131,8 @@ class Shop:
             "SELECT * FROM system.data_quality_results WHERE source_key IS NOT NULL",
             "SELECT * FROM system.dead_letters",
         ]
-        found = {query: sorted(map(repr, self.node.sql(query))) for query in queries}
-        return {query: [r for r in rows if self.marker not in r] for query, rows in found.items()}
+        answers = {query: sorted(map(repr, self.node.sql(query))) for query in queries}
+        return {query: [r for r in rows if self.marker not in r] for query, rows in answers.items()}
 
     def erase(self, check: bool = True) -> None:
         assert holders(self.node.lake, self.marker)

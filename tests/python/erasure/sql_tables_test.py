@@ -47,7 +47,7 @@ def column(node: Node, name: str, table: str) -> list[Any]:
 
 
 def matches(report: dict[str, Any]) -> Matches:
-    return {f"{own['table']}.{own['column']}": own["rows"] for own in report["matches"]}
+    return {f"{match['table']}.{match['column']}": match["rows"] for match in report["matches"]}
 
 
 def test_unrelated_rows_are_kept_and_listed(club: Club, node: Node) -> None:
@@ -77,7 +77,7 @@ def test_unrelated_rows_are_kept_and_listed(club: Club, node: Node) -> None:
     }
     plan = node.json("erase", "plan", "--subject", club.email)
     assert (matches(plan), plan["holds"]) == (expected, [])
-    removed = {own["table"]: own["rows"] for own in plan["tables"] if "gold." in own["table"]}
+    removed = {entry["table"]: entry["rows"] for entry in plan["tables"] if "gold." in entry["table"]}
     assert removed == {"gold.payroll": 1, "gold.constant": 1}
     shown = node.cli("erase", "plan", "--subject", club.email, as_json=False).stderr
     assert "kept in gold.budget: 2 rows" in shown
@@ -182,7 +182,7 @@ def test_values_that_only_sql_tables_have_are_listed(club: Club, node: Node) -> 
         "INSERT INTO calls VALUES ('Ines Roa', 'Sales')",
     )
     plan = node.json("erase", "plan", "--subject", club.email)
-    assert "gold.names" in [own["table"] for own in plan["tables"]]
+    assert "gold.names" in [entry["table"] for entry in plan["tables"]]
     assert matches(plan) == matches(club.erase()) == {"gold.calls.name": 1}
     assert (column(node, "name", "names"), column(node, "name", "calls")) == (["xaM"], ["Ines Roa"])
 
@@ -238,14 +238,14 @@ def test_saved_queries_are_deleted_and_stored_sql_is_reported(club: Club, node: 
             f"INSERT INTO mailed {others}",
         )
         plan = node.json("erase", "plan", "--subject", club.email)
-        records = {own.pop("kind"): own for own in plan["catalog_records"]}
+        records = {record.pop("kind"): record for record in plan["catalog_records"]}
         assert records["bookmarks"] == {"cleared": 1, "kept": 0, "definitions": []}
         assert records["packs"]["definitions"] == ["gold.mailed", "gold.others"]
 
         certificate = club.erase()
         listed = browser.get(f"{console}/saved").text
     assert "Similar" in listed and "Theirs" not in listed
-    (catalog,) = (own for own in certificate["exceptions"] if own["kind"] == "catalog")
+    (catalog,) = (record for record in certificate["exceptions"] if record["kind"] == "catalog")
     assert catalog["counts"] == {
         kind: records[kind]["kept"] for kind in ("packs", "table_lineages")
     }

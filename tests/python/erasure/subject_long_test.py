@@ -179,8 +179,8 @@ def test_loaded_files_with_and_without_a_key(node: Node) -> None:
     club = Club(node)
     people, visits = club.source / "people.csv", club.source / "visits.csv"
     people.write_text(f"id,email,name\n1,a@example.com,A\n2,{club.email},{club.marker}\n3,,C\n")
-    own, other = f"{club.email},home\n", "a@example.com,home\n"
-    visits.write_text("who,page\n" + own + other + other + own)
+    subject_line, other = f"{club.email},home\n", "a@example.com,home\n"
+    visits.write_text("who,page\n" + subject_line + other + other + subject_line)
     for file in (people, visits):
         node.cli("load", str(file))
     # A widened decimal makes the publisher write converted copies of the older files.
@@ -194,7 +194,7 @@ def test_loaded_files_with_and_without_a_key(node: Node) -> None:
     assert club.holders() == []
     assert node.sql("SELECT count(who) FROM visits") == [(2,)]
     # Other people now have the erased positions, and the person has one of theirs.
-    visits.write_text("who,page\n" + other + own + other + other)
+    visits.write_text("who,page\n" + other + subject_line + other + other)
     node.cli("load", str(people))
     node.cli("load", str(visits), "--slice", "file")
     assert node.sql("SELECT id FROM people ORDER BY 1") == [(1,), (3,)]

@@ -65,8 +65,8 @@ def test_closing_rates_arrive_only_while_they_are_followed(tmp_path: Path) -> No
         restart("2026-02-28T01:00")
         wait_until("another alert", is_open)
 
-        (own := tmp_path / "own.yaml").write_text("GBP: [{from: 2026-01-01, rate: 3}]")
-        office.pin("--rates", str(own))
+        (rates_file := tmp_path / "own.yaml").write_text("GBP: [{from: 2026-01-01, rate: 3}]")
+        office.pin("--rates", str(rates_file))
         assert "Stop following" not in office.console().get("/rates").text
         assert not is_open()
     bank.shutdown()

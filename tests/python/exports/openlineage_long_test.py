@@ -103,8 +103,8 @@ def test_glue_names_replays_views_and_failed_runs(tmp_path: Path, moto: Moto) ->
             zero_parts(file, "data_quality_results")
         node.cli("run", "cancel", run)
         read = server.of("merge.sale", "ABORT")[-1]["inputs"][0]["inputFacets"]
-        (known,) = read["dataQualityAssertions"]["assertions"]
-        assert known["assertion"] == "no_dead_letters"
+        (assertion,) = read["dataQualityAssertions"]["assertions"]
+        assert assertion["assertion"] == "no_dead_letters"
 
         connector(node, "gone", "clicks", SALES)
         node.cli("run", "start", "gone", "--mode", "streaming")

@@ -232,19 +232,19 @@ def test_a_stream_reports_sums_until_it_is_cancelled(node: Node, server: Lineage
 
 
 def test_a_rejected_event_does_not_block_later_ones(node: Node, server: LineageServer) -> None:
-    token, own = node.tenant("globex"), LineageServer()
-    own.status = 422
-    node.cli("webhook", "create", "graph", own.url, "--format", "openlineage", token=token)
+    token, globex_server = node.tenant("globex"), LineageServer()
+    globex_server.status = 422
+    node.cli("webhook", "create", "graph", globex_server.url, "--format", "openlineage", token=token)
     node.cli("webhook", "test", "graph", token=token)
     wait_until("it is dropped", lambda: node.json("webhook", "list", token=token)[0]["given_up"])
     wait_until(
         "the alert", lambda: "lineage_dropped" in str(node.json("quality", "alerts", token=token))
     )
-    own.status = 201
+    globex_server.status = 201
     node.cli("webhook", "test", "graph", token=token)
-    assert own.of("test") == own.events and own.authorization is None
+    assert globex_server.of("test") == globex_server.events and globex_server.authorization is None
     assert "globex" not in json.dumps(server.events)
-    own.shutdown()
+    globex_server.shutdown()
 
 
 def test_a_test_event_reaches_only_its_server(node: Node) -> None:

@@ -101,8 +101,8 @@ def test_a_report_yields_its_records_and_names_every_other_row(node: Node) -> No
     ]
     merged = ["A1:F1", "A3:A4", "B3:B4", "C3:D3", "E3:F3", "A5:A6"]
     output = load(node, "stock.xlsx", workbook(rows, merged))
-    found = node.sql("SELECT depot, part, in_boxes, out_kg FROM stock ORDER BY part")
-    assert found == [("Oslo", "nut", 1, 7), ("Oslo", "pin", 2, 9), ("Bern", "rod", 5, 1)]
+    stock = node.sql("SELECT depot, part, in_boxes, out_kg FROM stock ORDER BY part")
+    assert stock == [("Oslo", "nut", 1, 7), ("Oslo", "pin", 2, 9), ("Bern", "rod", 5, 1)]
     for line in (1, 7, 9, 10):
         assert f'line {line} "{rows[line - 1][0]}' in output
 
@@ -160,7 +160,7 @@ def test_binary_columns_that_are_partly_text_are_reported(node: Node) -> None:
 def test_binary_identifiers_are_hexadecimal_even_if_printable(node: Node) -> None:
     ids = [n.to_bytes(4, "big") for n in range(1_024)] + [b"abcd"]
     load(node, "hashes.parquet", parquet(pyarrow.table({"id": ids})))
-    assert node.sql("SELECT id FROM hashes ORDER BY 1") == [(own.hex(),) for own in ids]
+    assert node.sql("SELECT id FROM hashes ORDER BY 1") == [(identifier.hex(),) for identifier in ids]
 
 
 def test_number_formats_keep_their_leading_zeros(node: Node) -> None:
@@ -222,7 +222,7 @@ def test_different_bytes_do_not_become_one_key(node: Node) -> None:
     assert "--binary-hex" in load(node, "far.parquet", content, "--key=id", fails=True)
     load(node, "far.parquet", content, "--key=id", "--binary-hex")
     load(node, "far.parquet", parquet(pyarrow.table({"id": ids[:3]})))
-    assert node.sql("SELECT id FROM far ORDER BY 1") == sorted((own.hex(),) for own in ids)
+    assert node.sql("SELECT id FROM far ORDER BY 1") == sorted((identifier.hex(),) for identifier in ids)
 
 
 def test_quotes_can_be_ordinary_characters(node: Node) -> None:

@@ -18,5 +18,5 @@ def test_bookings_of_every_agreement_and_day(synced: Synced) -> None:
             expected[deal.id, after.day] = after.value - before.value
         unbilled = (due.amount for due in deal.instalments if due.day >= deal.until)
         expected[deal.id, deal.until] = -sum(unbilled)
-    found = synced.sql("SELECT agreement_id, booked_on, amount_local FROM booking_ledger")
-    assert sorted(found) == sorted((*key, amount) for key, amount in expected.items() if amount)
+    rows = synced.sql("SELECT agreement_id, booked_on, amount_local FROM booking_ledger")
+    assert sorted(rows) == sorted((*key, amount) for key, amount in expected.items() if amount)

@@ -25,8 +25,8 @@ def table(page: str) -> list[list[str]]:
 def hits(client: Client, text: str) -> dict[str, str]:
     """Returns the address of each result by its name and kind."""
     page = ok(client.get(f"/find?q={quote(text)}"))
-    found = re.findall(r'<li><a href="(.*?)">.*?<span>(.*?)</span> <small>(.*?)</small>', page)
-    return {html.unescape(f"{name}: {kind}"): html.unescape(href) for href, name, kind in found}
+    entries = re.findall(r'<li><a href="(.*?)">.*?<span>(.*?)</span> <small>(.*?)</small>', page)
+    return {html.unescape(f"{name}: {kind}"): html.unescape(href) for href, name, kind in entries}
 
 
 def test_the_list_has_the_figures_of_the_business(client: Client, synced: Synced) -> None:

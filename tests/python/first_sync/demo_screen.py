@@ -21,13 +21,13 @@ def money(amount: Any, sign: str = "") -> str:
 
 def mrr_parts(seller: Synced, month: date) -> dict[str, Decimal]:
     """Returns MRR by currency, with the part that needs no further rate first."""
-    found = rows(
+    amounts = rows(
         seller,
         "SELECT currency, MEASURE(mrr) AS own, MEASURE(mrr__converted) AS usd "
         f"FROM metrics.revenue__unconverted WHERE month = '{month}' GROUP BY 1 ORDER BY 1",
     )
-    parts = {"USD": sum((Decimal(str(row["usd"] or 0)) for row in found), Decimal(0))}
-    return parts | {row["currency"]: Decimal(str(row["own"])) for row in found if row["own"]}
+    parts = {"USD": sum((Decimal(str(row["usd"] or 0)) for row in amounts), Decimal(0))}
+    return parts | {row["currency"]: Decimal(str(row["own"])) for row in amounts if row["own"]}
 
 
 def added(parts: dict[str, Decimal]) -> str:

@@ -26,8 +26,8 @@ def expected_rate(business: Business, deal: Agreement) -> Decimal | None:
 
 def test_each_invoice_is_compared_with_its_rate(synced: Synced) -> None:
     rates = {i: expected_rate(synced.business, i.agreement) for i in synced.business.invoices}
-    found = synced.sql("SELECT invoice_id, expected_rate FROM listing_fees")
-    assert dict(found) == {invoice.id: rate for invoice, rate in rates.items()}
+    rows = synced.sql("SELECT invoice_id, expected_rate FROM listing_fees")
+    assert dict(rows) == {invoice.id: rate for invoice, rate in rates.items()}
     excess = total((i.agreement.id, -i.fee - i.amount * rate) for i, rate in rates.items() if rate)
     checked = "SELECT agreement_id, so_far FROM fee_differences WHERE fee_status <> 'not checked'"
     assert dict(synced.sql(checked)) == {

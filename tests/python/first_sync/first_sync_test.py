@@ -18,10 +18,10 @@ def test_mrr_of_every_company_and_month(synced: Synced) -> None:
 
 
 def test_each_company_is_one_customer(synced: Synced) -> None:
-    found = synced.sql(
+    rows = synced.sql(
         "SELECT array_agg(DISTINCT account_id) FROM contract_mart GROUP BY customer_id"
     )
-    assert {frozenset(accounts) for (accounts,) in found} == {
+    assert {frozenset(accounts) for (accounts,) in rows} == {
         frozenset(account.number for account in deal.company.accounts)
         for deal in synced.business.agreements
     }
@@ -32,15 +32,15 @@ def test_usage_counts_unless_a_commitment_covers_it(synced: Synced) -> None:
     for use in synced.business.usage:
         if not use.agreement.is_commitment:
             expected[use.day.replace(day=1), use.agreement.company.name] += use.amount
-    found = synced.sql(
+    rows = synced.sql(
         "SELECT month, customer_name, MEASURE(usage_revenue) FROM metrics.revenue GROUP BY 1, 2"
     )
-    assert {(month, name): amount for month, name, amount in found if amount} == expected
+    assert {(month, name): amount for month, name, amount in rows if amount} == expected
 
 
 def test_invoices_include_their_fees_and_add_up_to_the_payouts(synced: Synced) -> None:
-    found = synced.sql("SELECT invoice_id, payable, outstanding FROM settlement_mart ORDER BY 1")
-    assert found == [
+    rows = synced.sql("SELECT invoice_id, payable, outstanding FROM settlement_mart ORDER BY 1")
+    assert rows == [
         (invoice.id, invoice.payable, 0 if invoice.paid_out else invoice.payable)
         for invoice in synced.business.invoices
     ]

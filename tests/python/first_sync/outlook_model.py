@@ -97,13 +97,13 @@ def arrears(business: Business, billed: list[Invoice]) -> timedelta:
 
 def forecast(business: Business, api: bool = True, feeds: bool = True) -> Amounts:
     """Returns amounts by flow, day, customer ID, currency and certainty."""
-    today, found = business.today, []
+    today, flows = business.today, []
     paid = [i for i in business.invoices if i.collected and i.amount > 0]
     for deal in business.agreements:
         company = deal.company
         key = (company.accounts[0].number if feeds else deal.account.number, deal.currency)
-        own = [i for i in paid if i.agreement.company is company]
-        delay = median_days(i.collected - i.due for i in own)
+        company_invoices = [i for i in paid if i.agreement.company is company]
+        delay = median_days(i.collected - i.due for i in company_invoices)
         billed = [i for i in business.invoices if i.agreement.company is company]
         behind = arrears(business, billed)
         has_stopped = behind.days > 90
@@ -112,16 +112,16 @@ def forecast(business: Business, api: bool = True, feeds: bool = True) -> Amount
         share = round(sum(i.payable for i in billed) / sum(i.amount for i in billed), 6)
         term = (api and deal.payment_term) or PAYMENT_TERM
         for charge in charges(business, deal, api, feeds):
-            found.append(("billing", charge.day, *key, charge.certainty, charge.amount))
+            flows.append(("billing", charge.day, *key, charge.certainty, charge.amount))
             day = payout_day(business, charge.day + term + delay)
             certainty = "doubtful" if has_stopped else charge.certainty
-            found.append(("payout", day, *key, certainty, rounded(charge.amount * share)))
+            flows.append(("payout", day, *key, certainty, rounded(charge.amount * share)))
         for invoice in (i for i in billed if i.agreement is deal and not i.paid_out):
             day = payout_day(business, invoice.collected or max(invoice.due + delay, today))
             is_doubtful = not invoice.collected and (has_stopped or (today - invoice.due).days > 90)
             certainty = "doubtful" if is_doubtful else "contracted"
-            found.append(("payout", day, *key, certainty, invoice.payable))
-    return total(e for e in found if e[1] < business.month(13) and (feeds or e[0] == "billing"))
+            flows.append(("payout", day, *key, certainty, invoice.payable))
+    return total(e for e in flows if e[1] < business.month(13) and (feeds or e[0] == "billing"))
 
 
 def is_overdue(invoice: Invoice, day: date) -> bool:
@@ -130,7 +130,7 @@ def is_overdue(invoice: Invoice, day: date) -> bool:
 
 def risks(business: Business) -> dict[str, str | None]:
     """Returns the reasons of each agreement that ends within 90 days."""
-    found = {}
+    warnings = {}
     for deal in business.agreements:
         if 0 < (deal.until - business.today).days <= 90:
             used = usage_by_month(business, deal)
@@ -141,8 +141,8 @@ def risks(business: Business) -> dict[str, str | None]:
                 "falling usage": any(before) and last * 5 <= sum(before) * Decimal("0.8"),
                 "overdue invoices": any(is_overdue(i, business.today) for i in billed),
             }
-            found[deal.id] = ", ".join(sign for sign, holds in signs.items() if holds) or None
-    return found
+            warnings[deal.id] = ", ".join(sign for sign, holds in signs.items() if holds) or None
+    return warnings
 
 
 def offers(business: Business) -> Iterator[tuple[Any, ...]]:
@@ -171,15 +171,15 @@ def retention(business: Business, by: str) -> Amounts:
         for n in (n + 12 for n in paid if n + 12 < 0):
             pair = (paid[n - 12], paid[n], company.currency)
             groups[business.month(n), names.get(by, product)].append(pair)
-    found = {}
+    by_group = {}
     for key, pairs in groups.items():
         has_rates = all(currency == "USD" for *_, currency in pairs)
         priced = [(then, now) for then, now, _ in pairs if has_rates]
         base = sum(then for then, _ in priced)
         kept = sum(now for _, now in priced), sum(map(min, priced))
         staying = sum(now > 0 for _, now, _ in pairs) / len(pairs)
-        found[key] = (*(float(amount / base) if base else None for amount in kept), staying)
-    return found
+        by_group[key] = (*(float(amount / base) if base else None for amount in kept), staying)
+    return by_group
 
 
 def receivables(business: Business) -> Iterator[tuple[Any, ...]]:

@@ -69,19 +69,19 @@ def test_retention_with_and_without_usage_has_the_same_months(synced: Synced) ->
     ratios = "MEASURE(net_{0}retention)::double, MEASURE(gross_{0}retention)::double"
     complete = f"SELECT month, {ratios.format('mrr_')} FROM metrics.retention GROUP BY 1"
     released = f"SELECT month, {ratios.format('')} FROM metrics.revenue GROUP BY 1"
-    found = {month: pytest.approx(values) for month, *values in synced.sql(complete)}
-    past = {month: values for month, *values in synced.sql(released) if month in found}
-    assert past == found and max(found) == synced.business.month(-1)
+    actual = {month: pytest.approx(values) for month, *values in synced.sql(complete)}
+    past = {month: values for month, *values in synced.sql(released) if month in actual}
+    assert past == actual and max(actual) == synced.business.month(-1)
     both = (
         "SELECT MEASURE(net_mrr_retention), MEASURE(net_revenue_retention) FROM metrics.retention"
     )
-    assert synced.sql(both) == synced.sql(f"{both} WHERE month = '{max(found)}'")
+    assert synced.sql(both) == synced.sql(f"{both} WHERE month = '{max(actual)}'")
 
 
 def test_receivables_are_known_at_the_end_of_every_month(synced: Synced) -> None:
     columns = "month, invoice_id, days_late, balance, buyer_balance"
-    found = synced.sql(f"SELECT {columns} FROM receivable_months")
-    assert sorted(found) == sorted(model.receivables(synced.business))
+    rows = synced.sql(f"SELECT {columns} FROM receivable_months")
+    assert sorted(rows) == sorted(model.receivables(synced.business))
     assert total(
         synced.sql(
             "SELECT age, MEASURE(receivable_balance) FROM metrics.receivable_history GROUP BY 1"
@@ -106,16 +106,16 @@ def test_metered_usage_is_compared_with_billed_usage(synced: Synced) -> None:
 def test_segments_are_the_clusters_of_the_customer_features(synced: Synced) -> None:
     scores = "size_score, usage_score, growth_score, tenure_score"
     rows = synced.sql(f"SELECT customer_id, {scores} FROM platinum.segment_features")
-    found = dict(synced.sql("SELECT customer_id, segment FROM platinum.customer_segments"))
+    segments = dict(synced.sql("SELECT customer_id, segment FROM platinum.customer_segments"))
     centres = model.clusters({customer: point for customer, *point in rows}, 6)
     for customer, (size, usage, growth, tenure) in centres.items():
         words = ["Large" if size >= 67 else "Mid-size" if size >= 33 else "Small"]
         words += ["new"] * (tenure < 24) + ["growing"] * (growth >= 60)
         words += ["shrinking"] * (growth <= 40)
         words += ["usage" if usage >= 75 else "mixed" if usage >= 25 else "contract"]
-        assert found[customer] == " ".join([*words, "customers"])
+        assert segments[customer] == " ".join([*words, "customers"])
     for deal in synced.business.agreements:
-        segment = found[deal.company.accounts[0].number]
+        segment = segments[deal.company.accounts[0].number]
         assert ("usage" in segment) == (deal.end is None), deal.id
         assert (segment == "Unclassified") == (deal.currency != "USD"), deal.id
 

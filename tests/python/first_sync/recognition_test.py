@@ -35,7 +35,7 @@ def test_revenue_and_balances_of_every_company_and_month(synced: Synced) -> None
         "SELECT month, customer_name, sum(recognized_local), sum(deferred_local - unbilled_local) "
         "FROM recognition_mart GROUP BY 1, 2"
     )
-    found = {(month, name): figures for month, name, *figures in rows}
+    by_month = {(month, name): figures for month, name, *figures in rows}
     for month in map(business.month, range(-36, 1)):
         last = business.reporting_day(month)
         for company in business.companies:
@@ -44,7 +44,7 @@ def test_revenue_and_balances_of_every_company_and_month(synced: Synced) -> None
             billed = sum(
                 i.amount for i in business.invoices if i.agreement in deals and i.day <= last
             )
-            recognized, balance = found.get((month, company.name), (0, 0))
+            recognized, balance = by_month.get((month, company.name), (0, 0))
             revenue[company.name] += recognized
             assert (revenue[company.name], balance) == pytest.approx(
                 (expected, billed - expected), abs=Decimal("0.02")
@@ -74,13 +74,13 @@ def test_the_metrics_tie_out_in_every_month(synced: Synced) -> None:
         signed = (("-", name[1:]) if name[0] == "-" else ("+", name) for name in names)
         return "0" + "".join(f" {sign} coalesce(MEASURE({name}), 0)" for sign, name in signed)
 
-    for own, model, name in (
+    for metric, model, name in (
         ("recognition_bookings", "contracts", "bookings"),
         ("recognition_billings", "revenue", "billed_revenue"),
         ("recognition_backlog", "contracts", "backlog"),
         ("revenue_from_usage", "revenue", "usage_revenue"),
     ):
-        assert monthly("recognition", total(own)) == monthly(model, total(name)) != {}, name
+        assert monthly("recognition", total(metric)) == monthly(model, total(name)) != {}, name
     assert changes("contracts", total("backlog")) == monthly(
         "recognition",
         total("recognition_bookings", "-revenue_from_commitments", "backlog_adjustments"),
@@ -102,5 +102,5 @@ def test_paid_invoices_did_not_age(synced: Synced) -> None:
         last = business.reporting_day(month)
         paid = (i for i in business.invoices if (i.collected or date.max) <= last)
         expected |= {(month, i.id) for i in paid if last < (i.paid_out or date.max)}
-    found = synced.sql("SELECT month, invoice_id FROM receivable_months WHERE age = 'collected'")
-    assert set(found) == expected != set()
+    rows = synced.sql("SELECT month, invoice_id FROM receivable_months WHERE age = 'collected'")
+    assert set(rows) == expected != set()

@@ -36,8 +36,8 @@ def web(seller: Synced, request: pytest.FixtureRequest) -> Client:
 
 
 def mrr(business: Business, offset: int) -> Decimal:
-    found = business.mrr(business.reporting_day(business.month(offset)))
-    return sum((own * RATES[currency] for (_, currency), own in found.items()), Decimal(0))
+    amounts = business.mrr(business.reporting_day(business.month(offset)))
+    return sum((amount * RATES[currency] for (_, currency), amount in amounts.items()), Decimal(0))
 
 
 def test_home(seller: Synced, web: Client) -> None:
@@ -49,9 +49,9 @@ def test_home(seller: Synced, web: Client) -> None:
     assert bridge["Opening"] == dollars(mrr(business, -12))
     assert bridge["Closing"] == dollars(mrr(business, 0))
     assert amount(shown["Open pipeline"]) == dollars(144_000)
-    unpaid = [own for own in business.invoices if own.collected is None]
-    late = [own for own in unpaid if own.due < business.today]
-    overdue = sum(own.payable * RATES[own.agreement.currency] for own in late)
+    unpaid = [invoice for invoice in business.invoices if invoice.collected is None]
+    late = [invoice for invoice in unpaid if invoice.due < business.today]
+    overdue = sum(invoice.payable * RATES[invoice.agreement.currency] for invoice in late)
     assert late and amount(shown["Overdue"]) == dollars(overdue)
     last = business.today + timedelta(89)
     for title, query in {
@@ -70,11 +70,11 @@ def test_month_end(seller: Synced, web: Client) -> None:
     assert "cannot be computed" not in page
     shown = blocks(page)
     assert amount(shown["MRR"]) == dollars(mrr(business, -1))
-    billed = [own for own in business.invoices if start <= own.day < end]
-    in_dollars = sum(own.amount * RATES[own.agreement.currency] for own in billed)
+    billed = [entry for entry in business.invoices if start <= entry.day < end]
+    in_dollars = sum(entry.amount * RATES[entry.agreement.currency] for entry in billed)
     assert amount(shown["Billed revenue"]) == dollars(in_dollars)
     paid = {
-        (own.currency, f"{own.amount:,.2f}") for own in business.payouts if start <= own.day < end
+        (entry.currency, f"{entry.amount:,.2f}") for entry in business.payouts if start <= entry.day < end
     }
     assert paid and {(row[4], row[3]) for row in rows(shown["Payouts"])} == paid
     assert "The feeds agree with each other" in words(shown["Failed checks"])

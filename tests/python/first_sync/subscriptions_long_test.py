@@ -253,11 +253,11 @@ def test_subscriptions_neither_double_nor_change_what_other_sources_report(world
 
 def test_the_api_takes_over_opportunities_and_deletes_only_its_own(world: World) -> None:
     listed = list(opportunities(world.business))
-    known = next(deal for deal in listed if deal["LifeCycle"]["Stage"] == "Launched")
+    launched = next(deal for deal in listed if deal["LifeCycle"]["Stage"] == "Launched")
     aws = deliveries(world, "first", SELLER_ACCOUNT)
     deals = [
-        opportunity("INSERT", "2020-01-01", known["Id"], "Qualified"),
-        opportunity("UPDATE", "2026-06-18", known["Id"], "Committed"),
+        opportunity("INSERT", "2020-01-01", launched["Id"], "Qualified"),
+        opportunity("UPDATE", "2026-06-18", launched["Id"], "Committed"),
         opportunity("INSERT", "2026-06-18", "O1", "Prospect"),
     ]
     aws.deliver(OPPORTUNITIES, FIRST_DAY, deals)
@@ -273,6 +273,6 @@ def test_the_api_takes_over_opportunities_and_deletes_only_its_own(world: World)
         "SELECT pc_opportunity_id, lifecycle_stage FROM partner_central_opportunity"
     )
     assert len(stages) == len(listed) + 1
-    assert {(known["Id"], "launched"), ("O1", "prospect")} <= set(stages)
-    visits = f"SELECT lifecycle_stage FROM stage_visits WHERE pc_opportunity_id = '{known['Id']}'"
+    assert {(launched["Id"], "launched"), ("O1", "prospect")} <= set(stages)
+    visits = f"SELECT lifecycle_stage FROM stage_visits WHERE pc_opportunity_id = '{launched['Id']}'"
     assert seller.sql(f"{visits} AND entered = 1 ORDER BY 1") == [("launched",), ("qualified",)]

@@ -42,11 +42,11 @@ class Synced:
 
     def mrr(self) -> dict[tuple[Any, ...], Any]:
         """Returns MRR by month, customer and currency."""
-        found = self.sql(
+        rows = self.sql(
             "SELECT month, customer_name, currency, sum(mrr_local) "
             "FROM contract_mart GROUP BY 1, 2, 3"
         )
-        return {tuple(key): amount for *key, amount in found if amount}
+        return {tuple(key): amount for *key, amount in rows if amount}
 
     def connect(self, aws: AwsAccount) -> None:
         """Connects the AWS account and the seller's own metering log."""

@@ -12,11 +12,11 @@ from synced_seller import FEEDS, RATES, Synced, World
 
 def test_unconverted_mrr_is_known_in_its_own_currency(synced: Synced) -> None:
     expected = {key: mrr for key, mrr in synced.business.monthly_mrr().items() if key[2] != "USD"}
-    found = synced.sql(
+    rows = synced.sql(
         "SELECT month, customer_name, currency, MEASURE(mrr) "
         "FROM metrics.revenue__unconverted GROUP BY 1, 2, 3"
     )
-    assert expected and {tuple(key): mrr for *key, mrr in found if mrr} == expected
+    assert expected and {tuple(key): mrr for *key, mrr in rows if mrr} == expected
 
 
 def test_unconverted_sums_equal_their_ledgers(synced: Synced) -> None:
@@ -26,10 +26,10 @@ def test_unconverted_sums_equal_their_ledgers(synced: Synced) -> None:
         ("revenue", "billed_revenue", "amount) FROM contract_invoices"),
     ):
         expected = synced.sql(f"SELECT currency, sum({ledger} WHERE currency <> 'USD' GROUP BY 1")
-        found = synced.sql(
+        rows = synced.sql(
             f"SELECT currency, MEASURE({metric}) FROM metrics.{model}__unconverted GROUP BY 1"
         )
-        assert expected and {row for row in found if row[1]} == set(expected), metric
+        assert expected and {row for row in rows if row[1]} == set(expected), metric
 
 
 def test_pages_show_the_parts_and_name_their_customers(synced: Synced) -> None:
@@ -84,7 +84,7 @@ def test_rates_from_the_browser_complete_the_totals(world: World) -> None:
     seller.build()
     mrr = world.business.mrr(world.business.today)
     assert seller.sql("SELECT MEASURE(mrr), MEASURE(mrr__missing) FROM metrics.revenue") == [
-        (sum(own * RATES[currency] for (_, currency), own in mrr.items()), 0)
+        (sum(amount * RATES[currency] for (_, currency), amount in mrr.items()), 0)
     ]
     assert seller.sql("SELECT count(*) FROM cash_forecast WHERE amount_usd IS NULL") == [(0,)]
     assert seller.sql("SELECT kind, message FROM system.alerts") == []

@@ -97,8 +97,8 @@ def test_changed_status_map_applies_to_history(node: Node) -> None:
 
 
 def test_released_pipeline_mart_keeps_its_columns_and_days(tmp_path: Path) -> None:
-    node, made = opened(ROOT / "tests" / "compat" / "0.2" / ARCHIVE, tmp_path, "stopped")
-    node.token = made["tokens"]["acme"]
+    node, manifest = opened(ROOT / "tests" / "compat" / "0.2" / ARCHIVE, tmp_path, "stopped")
+    node.token = manifest["tokens"]["acme"]
     node.start()
     try:
         # The pack follows the release, which may add columns at any moment.

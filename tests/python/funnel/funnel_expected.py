@@ -210,9 +210,9 @@ def approvals(streams: Streams) -> Rows:
     """Returns the areas `review` and `invitation` of compliance_mart."""
     rows: Rows = defaultdict(Counter)
     for history in production(streams["opportunity"]):
-        known = [record for record in upserts(history) if record["LifeCycle"]["ReviewStatus"]]
+        reviewed = [record for record in upserts(history) if record["LifeCycle"]["ReviewStatus"]]
         submitted = None
-        for n, (status, at) in enumerate(changes(known, "ReviewStatus")):
+        for n, (status, at) in enumerate(changes(reviewed, "ReviewStatus")):
             day = date.fromisoformat(at[:10]) if n or status != "Approved" else None
             key = day, "review", status
             if status == "Submitted":

@@ -28,11 +28,11 @@ SQL_AT = "hs_v2_date_entered_salesqualifiedlead"
 def instants(random: Random, most: int) -> list[str]:
     """Returns between 2 and `most` increasing timestamps."""
     at = datetime(2026, 1, 1, tzinfo=UTC) + timedelta(days=random.randrange(70))
-    found = []
+    times = []
     for _ in range(random.randint(2, most)):
         at += timedelta(milliseconds=random.randint(1, random.choice([90_000, 10**9, 10**9])))
-        found.append(at.isoformat(timespec="milliseconds"))
-    return found
+        times.append(at.isoformat(timespec="milliseconds"))
+    return times
 
 
 def amount(random: Random) -> str | None:

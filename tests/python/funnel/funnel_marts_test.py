@@ -107,9 +107,9 @@ def test_marketing_metrics(tenant: Tenant) -> None:
     money = "MEASURE(spend) AS a, MEASURE(cac) AS b, MEASURE(roi) AS c"
     assert tenant.query(f"SELECT {money} FROM metrics.marketing") == [dict.fromkeys("abc")]
     rows = expected.marketing(STREAMS)
-    known = {key: row for key, row in rows.items() if not row["unconverted_currency"]}
-    names = ", ".join(f"'{month or ''}{channel}'" for month, channel in known)
-    sums = total(known)
+    converted = {key: row for key, row in rows.items() if not row["unconverted_currency"]}
+    names = ", ".join(f"'{month or ''}{channel}'" for month, channel in converted)
+    sums = total(converted)
     doubtful = sums["unassigned_deals"] + sums["customers_without_spend"]
     assert_metrics(
         tenant,

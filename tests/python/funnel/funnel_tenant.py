@@ -87,10 +87,10 @@ class Tenant:
 def differences(actual: Rows, wanted: Rows) -> list[str]:
     """Compares every cell. Only floats may differ by rounding."""
     assert wanted
-    found = [f"{key} is on one side only" for key in actual.keys() ^ wanted.keys()]
+    faults = [f"{key} is on one side only" for key in actual.keys() ^ wanted.keys()]
     for key in actual.keys() & wanted.keys():
         for column, value in actual[key].items():
             close = pytest.approx(value, rel=1e-12) if isinstance(value, float) else value
             if wanted[key][column] != close:
-                found.append(f"{key}: {column} is {value}, expected {wanted[key][column]}")
-    return found
+                faults.append(f"{key}: {column} is {value}, expected {wanted[key][column]}")
+    return faults

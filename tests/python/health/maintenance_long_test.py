@@ -48,8 +48,8 @@ def test_a_load_outlasts_a_stall_a_drain_and_sigterm(tmp_path: Path) -> None:
         assert other.sql("SELECT count(*) FROM stalled", token) == [(ROWS + 1,)]
 
         load = start_load(pool, node, "drained")
-        told = other.cli("cluster", "drain", "2", as_json=False, timeout=600)
-        assert "for 1 load on node 2" in told.stderr and "can be stopped" in told.stdout
+        drained = other.cli("cluster", "drain", "2", as_json=False, timeout=600)
+        assert "for 1 load on node 2" in drained.stderr and "can be stopped" in drained.stdout
         assert other.sql("SELECT count(*) FROM drained", token) == [(ROWS,)]
         load.result()
         other.cli("cluster", "resume", "2")

@@ -50,7 +50,7 @@ def test_engines_return_the_rows_of_flight_sql(ministack: str, tmp_path: Path) -
                 expected[FILTERED] = sales.query(FILTERED.format(""))
                 for reader, (query, prefix) in readers.items():
                     for sql, rows in expected.items():
-                        if found := difference(query, sql.format(prefix), rows):
+                        if mismatch := difference(query, sql.format(prefix), rows):
                             failures.append(f"{reader} after {step}: {sql.format(prefix)}")
-                            print(failures[-1], found, flush=True)
+                            print(failures[-1], mismatch, flush=True)
         assert failures == []

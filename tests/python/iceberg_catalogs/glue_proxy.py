@@ -69,15 +69,15 @@ class GlueProxy(ThreadingHTTPServer):
 
     def optimizer(self, action: str, sent: Json) -> Json:
         if action == "BatchGetTableOptimizer":
-            found, failures = [], []
+            optimizers, failures = [], []
             for entry in sent["Entries"]:
                 key = (entry["databaseName"], entry["tableName"], entry["type"])
                 if key in self.optimizers:
                     state = {"type": key[2], "configuration": {"enabled": self.optimizers[key]}}
-                    found.append({"tableOptimizer": state})
+                    optimizers.append({"tableOptimizer": state})
                 else:
                     failures.append({**entry, "error": {"ErrorCode": "EntityNotFoundException"}})
-            return {"TableOptimizers": found, "Failures": failures}
+            return {"TableOptimizers": optimizers, "Failures": failures}
         key = (sent["DatabaseName"], sent["TableName"], sent["Type"])
         if action == "DeleteTableOptimizer":
             self.optimizers.pop(key, None)

@@ -87,8 +87,8 @@ def test_every_type_of_a_mart_is_readable(sales: Sales) -> None:
         assert str(schema.find_type(f"c{n}")).startswith(kind), expression
         cast = {"string": "Utf8", "decimal(20, 0)": "Decimal128(20, 0)"}.get(kind)
         selected.append(f"arrow_cast(c{n}, '{cast}') AS c{n}" if cast else f"c{n}")
-    own = "'PT90S' AS span, as_of_date, _built_at, _snapshot"
-    assert_reads(path, sales.query(f"SELECT {', '.join(selected)}, {own} FROM kinds"))
+    extra_columns = "'PT90S' AS span, as_of_date, _built_at, _snapshot"
+    assert_reads(path, sales.query(f"SELECT {', '.join(selected)}, {extra_columns} FROM kinds"))
     # The sweep of abandoned uploads depends on the time in a copy's name.
     started = int(min(local(path).glob("data/*")).name.split("-")[0])
     assert started / 1e6 == pytest.approx(time.time() + AHEAD, abs=3_600)

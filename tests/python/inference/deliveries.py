@@ -181,9 +181,9 @@ def compare(delivery: Delivery, columns: list[Column], rows: list[Row]) -> None:
         rows = [dict(zip(header, line, strict=True)) for line in lines]
     names = [column.name for column in columns]
     quoted = ", ".join(f'"{name}"' for name in names)
-    found = delivery.node.sql(f"SELECT {quoted} FROM events ORDER BY id")
-    assert [values[0] for values in found] == [row["id"] for row in rows]
-    for values, row in zip(found, rows, strict=True):
+    stored = delivery.node.sql(f"SELECT {quoted} FROM events ORDER BY id")
+    assert [values[0] for values in stored] == [row["id"] for row in rows]
+    for values, row in zip(stored, rows, strict=True):
         for name, value in zip(names, values, strict=True):
             expected = row[name]
             assert (type(value), value) == (type(expected), expected), f"{name}, row {row['id']}"

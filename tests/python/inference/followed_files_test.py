@@ -42,8 +42,8 @@ class Source:
         return self.node.sql(f"SELECT {columns} FROM events ORDER BY id")
 
     def alerts(self, kind: str) -> str:
-        found = self.node.json("quality", "alerts")
-        return " ".join(alert["message"] for alert in found if alert["kind"] == kind)
+        raised = self.node.json("quality", "alerts")
+        return " ".join(alert["message"] for alert in raised if alert["kind"] == kind)
 
 
 def test_csv_columns_are_added_respelled_and_widened(node: Node) -> None:

@@ -34,9 +34,9 @@ def test_a_year_incurs_no_fee_and_moves_no_small_object(aging: AgingNode, moto: 
         shop("retention", "run")
         shop("storage", "tier")
         listed = list(pages.paginate(Bucket="lake", Prefix="year/").search("Contents"))
-        for found in listed:
-            if found["StorageClass"] != "STANDARD":
-                assert found["Size"] >= 128 << 10 and found["Key"].endswith(".parquet")
+        for entry in listed:
+            if entry["StorageClass"] != "STANDARD":
+                assert entry["Size"] >= 128 << 10 and entry["Key"].endswith(".parquet")
         live = {f"year/{path}" for (path,) in shop.sql("SELECT path FROM system.files")}
         classes = {o["Key"]: o["StorageClass"] for o in listed if o["Key"] in live}
         for key, (tier, since) in list(entered.items()):

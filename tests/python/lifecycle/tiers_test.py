@@ -43,8 +43,8 @@ def test_files_move_by_age(aging: AgingNode, seaweed: Seaweed) -> None:
     assert "three prices" in shop.error("storage", "cost", "--prices", "1,2")
 
     def head(path: str) -> tuple[str, object]:
-        found = client.head_object(Bucket="lake", Key=f"node/{path}")
-        return found.get("StorageClass", "STANDARD"), found["LastModified"]
+        response = client.head_object(Bucket="lake", Key=f"node/{path}")
+        return response.get("StorageClass", "STANDARD"), response["LastModified"]
 
     shop.error("storage", "tier")
     copied = {name: head(name) for name in seaweed.objects("node", "bronze")}

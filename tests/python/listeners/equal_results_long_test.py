@@ -92,23 +92,23 @@ def test_the_listeners_agree(node: Node, name: str) -> None:
             # In Flight SQL, an error does not abort a transaction that has only read.
             checks = [] if line.startswith("BEGIN READ ONLY") else ["SELECT * FROM t"]
             for sql in (line, *checks):
-                expected, found = run(wire, sql), run(arrow, sql)
+                expected, actual = run(wire, sql), run(arrow, sql)
                 if isinstance(expected[-1], psycopg.Error):
                     message = expected.pop().diag.message_primary.replace(first.slug, second.slug)
-                    assert message in str(found.pop()), line
-                assert found == expected, line
+                    assert message in str(actual.pop()), line
+                assert actual == expected, line
 
 
 @pytest.mark.parametrize("name", [name for name in SCENARIOS if name.startswith(OWN.stem)])
 def test_the_results_are_postgresqls(node: Node, name: str) -> None:
     def states(outcomes: list[object]) -> list[object]:
-        return [own.sqlstate if isinstance(own, psycopg.Error) else own for own in outcomes]
+        return [outcome.sqlstate if isinstance(outcome, psycopg.Error) else outcome for outcome in outcomes]
 
-    with Tenant(node).connect() as ours, postgres() as reference, reference() as theirs:
-        theirs.execute("CREATE SCHEMA silver")
-        theirs.execute("CREATE TABLE silver.orders (id int8, customer_id int8, status text)")
-        with theirs.cursor().copy("COPY silver.orders FROM STDIN CSV HEADER") as copy:
+    with Tenant(node).connect() as lakewright, postgres() as reference, reference() as postgres_session:
+        postgres_session.execute("CREATE SCHEMA silver")
+        postgres_session.execute("CREATE TABLE silver.orders (id int8, customer_id int8, status text)")
+        with postgres_session.cursor().copy("COPY silver.orders FROM STDIN CSV HEADER") as copy:
             copy.write(ORDERS)
         for line in SCENARIOS[name]:
             for sql in (line, "SELECT * FROM t"):
-                assert states(run(ours, sql)) == states(run(theirs, sql)), line
+                assert states(run(lakewright, sql)) == states(run(postgres_session, sql)), line

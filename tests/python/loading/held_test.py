@@ -76,8 +76,8 @@ def change(loader: Loader, before: dict[str, str], after: dict[str, str]) -> Non
 
 def answers(text: str) -> list[tuple[str, int]]:
     """Returns the command and the estimated rows of each answer in a question."""
-    found = re.findall(r"`lakewright ([^`]+)`.*; about (\d+) rows", text)
-    return [(command, int(rows)) for command, rows in found]
+    matches = re.findall(r"`lakewright ([^`]+)`.*; about (\d+) rows", text)
+    return [(command, int(rows)) for command, rows in matches]
 
 
 def count(node: Node, table: str) -> int:

@@ -17,8 +17,8 @@ def test_unrelated_files_get_their_own_tables(loader: Loader) -> None:
         archive.writestr("db/rooms.csv", "id,n,beds\n1,5,2\n")
         archive.writestr("db/guests.csv", "id,n,age\n1,6,30\n")
     tables = ["erp_buyers", "erp_sellers", "cars_dump", "boats_dump", "rooms", "guests"]
-    found = {table: loader.values(table) for table in loader.load_directory()}
-    assert found == {table: [n] for n, table in enumerate(tables, 1)}
+    contents = {table: loader.values(table) for table in loader.load_directory()}
+    assert contents == {table: [n] for n, table in enumerate(tables, 1)}
 
 
 def test_dotted_names_stay_apart_across_loads(loader: Loader) -> None:

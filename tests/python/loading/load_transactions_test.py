@@ -75,8 +75,8 @@ def test_rejected_placeholders_stay_out_of_a_rebuild(loader: Loader) -> None:
     later = "id,n / b,pending / c,2.5"
     change = {"column": "n", "from": "int64", "to": "string", "values": ["pending"]}
     for table in ("bids", "new_bids"):
-        (found,) = loader.load("bids.csv", later, "--dry-run", "--name", table)["type_changes"]
-        assert found == change | ({} if table == "bids" else {"from": "decimal(18,1)"})
+        (reported,) = loader.load("bids.csv", later, "--dry-run", "--name", table)["type_changes"]
+        assert reported == change | ({} if table == "bids" else {"from": "decimal(18,1)"})
     assert loader.load("bids.csv", later, "--reject-invalid")["rejected"] == 1
     loader.load("bids.csv", "id,n / d,3.25")
     assert loader.values("bids") == [1, 2.5, 3.25]

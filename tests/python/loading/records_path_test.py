@@ -80,7 +80,7 @@ def test_each_list_can_have_a_table(own_tenant: Node, tmp_path: Path) -> None:
         return json.dumps({"created": "today", "v4": v4, "more": {"v6": v6}}, indent=1)
 
     loaded = load(node, file, ranges(30), "--records-path", "*")
-    assert [(own["table"], own["inserted"]) for own in loaded] == [
+    assert [(report["table"], report["inserted"]) for report in loaded] == [
         ("ranges_v4", 200),
         ("ranges_more_v6", 30),
     ]

@@ -71,8 +71,8 @@ def test_queries_rebuilds_and_a_restore_read_both_forms(server: Server) -> None:
     # The second scan reads the column cache.
     for _ in range(3):
         assert payloads(server, "files_both") == records
-    found = "SELECT _offset FROM bronze.files_both WHERE payload::text LIKE '%n77@%'"
-    assert server.sql(found) == [(76,)]
+    search = "SELECT _offset FROM bronze.files_both WHERE payload::text LIKE '%n77@%'"
+    assert server.sql(search) == [(76,)]
     assert server.sql("SELECT count(*) FROM bronze.files_both WHERE payload IS NULL") == [(0,)]
     explained = server.cli("explain", "cell", "silver.both", "amount", "77", as_json=False)
     assert '"email":"person77@example.com"' in explained.stdout
@@ -101,15 +101,15 @@ def test_iceberg_readers_get_the_columns_or_the_payload(server: Server) -> None:
         shared_duckdb().sql(f"FROM iceberg_scan('{path}')").to_arrow_table(),
     ):
         assert table["payload"].null_count == 2 * ROWS
-        found = []
+        values = []
         for row in table.sort_by("_offset").to_pylist():
             names = ("id", "is_paid", "amount", "note", "added")
             if row["payload"] is None:
-                found.append(tuple(row[f"payload_{name}"] for name in names))
+                values.append(tuple(row[f"payload_{name}"] for name in names))
             else:
                 record = parse(row["payload"])
-                found.append(tuple(record.get(n.replace("is_paid", "Is Paid")) for n in names))
-        assert found == expected
+                values.append(tuple(record.get(n.replace("is_paid", "Is Paid")) for n in names))
+        assert values == expected
 
 
 def test_a_postgresql_copy_keeps_the_text_of_its_values(server: Server, database: Database) -> None:

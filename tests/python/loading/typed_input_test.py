@@ -101,7 +101,7 @@ def test_adbc_gives_the_same_records_as_columns_and_as_json(node: Node) -> None:
         }
     )
     nested = flat.append_column("tags", pa.nulls(3, pa.list_(pa.int8())))
-    columns, found = ", ".join(f'"{name}"' for name in flat.column_names), []
+    columns, outcomes = ", ".join(f'"{name}"' for name in flat.column_names), []
     with node.connect() as connection, connection.cursor() as cursor:
         for name, table, staged in (("flat", flat, ".parquet@"), ("nested", nested, ".ndjson@")):
             cursor.adbc_ingest(name, table, db_schema_name="silver")
@@ -112,8 +112,8 @@ def test_adbc_gives_the_same_records_as_columns_and_as_json(node: Node) -> None:
             payloads = [str(payload).replace(',"tags":null', "") for _, payload in raw]
             stored = cursor.fetch_arrow_table()
             # NaN equals itself only as text.
-            found.append((payloads, stored.schema, repr(stored.to_pylist())))
-    assert found[0] == found[1]
+            outcomes.append((payloads, stored.schema, repr(stored.to_pylist())))
+    assert outcomes[0] == outcomes[1]
 
 
 def test_adbc_refuses_a_decimal_beyond_its_precision(node: Node) -> None:
@@ -135,9 +135,9 @@ def test_other_readers_decode_constant_columns(loader: Loader) -> None:
     query = "SELECT region, level, note FROM read_parquet(?) WHERE level < 0 ORDER BY 1"
     assert duckdb.execute(query, [files]).fetchall() == expected
     for file in loader.node.dir.rglob("year=*/**/*.parquet"):
-        ours = pq.ParquetFile(file).read()
-        theirs = duckdb.read_parquet(str(file), hive_partitioning=False).to_arrow_table()
-        theirs = theirs.cast(ours.schema)
+        by_arrow = pq.ParquetFile(file).read()
+        by_duckdb = duckdb.read_parquet(str(file), hive_partitioning=False).to_arrow_table()
+        by_duckdb = by_duckdb.cast(by_arrow.schema)
         # NaN equals itself only as text.
-        assert ours.equals(theirs) or repr(ours.to_pylist()) == repr(theirs.to_pylist()), file
+        assert by_arrow.equals(by_duckdb) or repr(by_arrow.to_pylist()) == repr(by_duckdb.to_pylist()), file
     assert pq.read_metadata(files[0]).row_group(0).column(1).compression == "UNCOMPRESSED"

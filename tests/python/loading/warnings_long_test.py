@@ -154,8 +154,8 @@ def test_an_old_object_without_a_key_is_held_after_the_history_is_lost(
         node.cli("run", "start", "slow", "--follow")
         lose_history(node)
         node.cli("connector", "update", "slow", "--config", json.dumps(config))
-        held = node.cli("run", "start", "slow", "--follow", check=False, as_json=False)
-        assert "late.csv may have been read before" in held.stdout + held.stderr
+        held_run = node.cli("run", "start", "slow", "--follow", check=False, as_json=False)
+        assert "late.csv may have been read before" in held_run.stdout + held_run.stderr
         assert loader.values("slow", "id") == list(range(1, 13))
         node.cli("resolve", "slow", "append")
         assert loader.values("slow", "id") == list(range(13))

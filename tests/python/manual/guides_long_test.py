@@ -48,8 +48,8 @@ def rows(terminal: Terminal, query: str) -> list[str]:
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     service = Meanings()
-    own = ["flight.node_query_memory_bytes=8GiB", "webhooks.allow_private=true"]
-    node = Node(tmp_path_factory.mktemp("guides"), [*SETTINGS, *service.settings, *own])
+    overrides = ["flight.node_query_memory_bytes=8GiB", "webhooks.allow_private=true"]
+    node = Node(tmp_path_factory.mktemp("guides"), [*SETTINGS, *service.settings, *overrides])
     node.env["AWS_EC2_METADATA_DISABLED"] = "true"
     with node:
         yield node

@@ -65,13 +65,13 @@ def test_recurring_revenue_is_traced_to_agreements(node: Node) -> None:
     [(month, customer)] = shop.sql(
         "SELECT month, customer_id FROM revenue_mart WHERE new_usd > 0 ORDER BY 1, 2 LIMIT 1"
     )
-    own = shop.sql(
+    subscription_keys = shop.sql(
         f"SELECT _source_key FROM subscription WHERE subscriber_account_id = '{customer}'"
     )
     # One month is traced with the mart's explain query, and all months through its plan.
     for cell in (["mrr", f"month={month}"], ["new_mrr"]):
-        found = shop.json("explain", "cell", "metrics.revenue", *cell, f"customer_id={customer}")
-        assert set() < {(s["key"],) for s in found["sources"]} <= set(own), found["notices"]
+        explained = shop.json("explain", "cell", "metrics.revenue", *cell, f"customer_id={customer}")
+        assert set() < {(s["key"],) for s in explained["sources"]} <= set(subscription_keys), explained["notices"]
 
 
 def test_a_chain_is_consistent_while_two_nodes_build_it(cluster: Cluster) -> None:

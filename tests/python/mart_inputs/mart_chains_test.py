@@ -101,8 +101,8 @@ def test_system_tables_and_rates_are_watched(node: Node) -> None:
         shop.read(sales(**{f"good{n}": ("x", 1), f"bad{n}": ("x", "many")}))
         shop.settle()
         [(acts,)] = shop.sql("SELECT sum(actions) FROM system.audit_days")
-        found = shop.sql("SELECT r.n r, c.n c, a.n a FROM rejected r, checked c, acts a")
-        assert found == [(n, 2 * n, acts)]
+        rows = shop.sql("SELECT r.n r, c.n c, a.n a FROM rejected r, checked c, acts a")
+        assert rows == [(n, 2 * n, acts)]
         assert shop.sql("SELECT * FROM highest") == [(n + 2,)]
     assert shop.sql("SELECT valid_from, valid_to, rate FROM fx ORDER BY 1") == [
         (date(2026, 1, 1), date(2026, 3, 1), Decimal("1.1")),
@@ -209,10 +209,10 @@ def test_lineage_passes_through_marts(chain: Shop) -> None:
     ],
 )
 def test_a_cell_leads_to_its_bytes(chain: Shop, cell: str, value: int, through: list[str]) -> None:
-    found = chain.json("explain", "cell", *cell.split())
-    assert found["notices"] == []
-    assert found["value"] == value == sum(s["origin"]["payload"]["n"] for s in found["sources"])
-    assert all(source["through"] == through for source in found["sources"])
+    explained = chain.json("explain", "cell", *cell.split())
+    assert explained["notices"] == []
+    assert explained["value"] == value == sum(s["origin"]["payload"]["n"] for s in explained["sources"])
+    assert all(source["through"] == through for source in explained["sources"])
 
 
 @pytest.mark.parametrize(
@@ -233,8 +233,8 @@ def test_a_cell_leads_to_its_bytes(chain: Shop, cell: str, value: int, through: 
 )
 def test_a_materialized_view_is_traced(chain: Shop, sql: str, key: str, keys: str) -> None:
     chain.cli("sql", f"CREATE OR REPLACE MATERIALIZED VIEW traced AS {sql}")
-    found = chain.json("explain", "cell", "gold.traced", "v", key)
-    assert "".join(sorted(source["key"] for source in found["sources"])) == keys
+    explained = chain.json("explain", "cell", "gold.traced", "v", key)
+    assert "".join(sorted(source["key"] for source in explained["sources"])) == keys
 
 
 def notices(shop: Shop, query: str) -> str:
@@ -348,11 +348,11 @@ def test_a_trace_ranks_its_rows_before_it_truncates(node: Node) -> None:
     shop.read([{"id": f"s{at}", "region": f"r{at}", "n": n} for at, n in amounts.items()])
     shop.settle()
     for cell in (["gold.total", "n"], ["metrics.areas", "units"]):
-        found = shop.json("explain", "cell", *cell, "--limit", "2")
-        assert [row["n"] for row in found["contributing"]] == [-70, 50]
-        assert [source["key"] for source in found["sources"]] == ["s1700", "s2998"]
-        assert cell[0] != "gold.total" or "at least 998" in found["notices"][-1]
-    assert found["other"] == {"rows": 2998, "amount": "2998"}
+        explained = shop.json("explain", "cell", *cell, "--limit", "2")
+        assert [row["n"] for row in explained["contributing"]] == [-70, 50]
+        assert [source["key"] for source in explained["sources"]] == ["s1700", "s2998"]
+        assert cell[0] != "gold.total" or "at least 998" in explained["notices"][-1]
+    assert explained["other"] == {"rows": 2998, "amount": "2998"}
 
 
 def test_a_change_stops_at_the_first_mart_that_it_does_not_affect(node: Node) -> None:

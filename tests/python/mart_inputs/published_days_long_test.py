@@ -74,7 +74,7 @@ def assert_all_read(shop: Midnight, *names: str) -> None:
                 assert sorted(rows) == expected, (name, day, reader)
             source = f"icebergLocal('{local(path)}') WHERE {condition}"
             queries.append(f"SELECT toDayOfMonth(as_of_date) * 100 + n FROM {source}")
-            answers.append([own.day * 100 + n for own, n in expected])
+            answers.append([built_on.day * 100 + n for built_on, n in expected])
     assert clickhouse(shop.node.dir, *queries) == answers
 
 

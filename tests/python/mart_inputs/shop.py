@@ -49,8 +49,8 @@ def counters(node: Node, metric: str, label: str) -> dict[str, int]:
     with urllib.request.urlopen(
         f"http://{node.addresses()['metrics']}/metrics", timeout=30
     ) as page:
-        found = re.findall(rf'^{metric}\S*{label}="(\w+)"\}} (\d+)', page.read().decode(), re.M)
-    return {name: int(count) for name, count in found}
+        samples = re.findall(rf'^{metric}\S*{label}="(\w+)"\}} (\d+)', page.read().decode(), re.M)
+    return {name: int(count) for name, count in samples}
 
 
 def scanning_marts(node: Node) -> list[str]:
@@ -115,13 +115,13 @@ class Shop:
         return self.node.sql(query, self.token)
 
     def marts(self) -> dict[str, Row]:
-        return {found["name"]: found for found in self.json("mart", "list")}
+        return {mart["name"]: mart for mart in self.json("mart", "list")}
 
     def settle(self) -> None:
         def is_current() -> bool:
             marts = self.marts().values()
-            assert not [found["error"] for found in marts if found["error"]]
-            return not any(found["stale"] for found in marts)
+            assert not [mart["error"] for mart in marts if mart["error"]]
+            return not any(mart["stale"] for mart in marts)
 
         wait_until("every mart is current", is_current, 120)
 

@@ -157,8 +157,8 @@ def test_known_at_uses_the_rates_of_its_instant(ledger: Node) -> None:
     for rates in ({"2025-01-01": 2, "2025-03-07": 3}, {"2025-01-01": 1}, {"2025-01-01": 2}):
         pin(ledger, rates)
         instants.append(datetime.now(UTC).isoformat())
-    found = ask(ledger, "converted", "dollars", "known_at", f"known_at IN {tuple(instants)}")
-    assert [value for _, value in found] == [3470, 3480, 1735, 3470]
+    rows = ask(ledger, "converted", "dollars", "known_at", f"known_at IN {tuple(instants)}")
+    assert [value for _, value in rows] == [3470, 3480, 1735, 3470]
     period = ["--since", instants[0], "--until", instants[1]]
     [part] = ledger.json("metric", "why", "dollars", *period, "--where", "kind = 'sale'")["parts"]
     assert [(float(row["amount"]), row["cause"]) for row in part["rows"]] == [(10, "exchange rate")]

@@ -34,8 +34,8 @@ def wait_for_voters(node: Node, *ids: int) -> None:
             members = node.json("cluster", "status")
         except AssertionError:
             return False
-        found = [(member["id"], member["state"], member["voter"]) for member in members]
-        return found == [(n, "active", True) for n in ids]
+        states = [(member["id"], member["state"], member["voter"]) for member in members]
+        return states == [(n, "active", True) for n in ids]
 
     wait_until(f"the members are {ids}", check, 120)
 

@@ -60,8 +60,8 @@ class Consumer:
         return dict(self.node.sql(f"SELECT id, {column} FROM event"))
 
     def alerts(self, kind: str = "source_gap") -> list[str]:
-        found = self.node.sql(f"SELECT message FROM system.alerts WHERE kind = '{kind}'")
-        return [message for (message,) in found]
+        rows = self.node.sql(f"SELECT message FROM system.alerts WHERE kind = '{kind}'")
+        return [message for (message,) in rows]
 
 
 class Policy(ThreadingHTTPServer):

@@ -58,12 +58,12 @@ class TestComparison:
         return node
 
     def compare(self, node: Node, metric: str, *flags: str) -> dict[str, Any]:
-        found = node.json("metric", "compare", metric, "--to", "2025-Q2", *flags)
-        listed = [Decimal(group["contribution"]) for group in found["contributors"]]
-        rest = Decimal(found["other"]) + Decimal(found["unattributed"])
-        assert sum(listed) + rest == Decimal(found["change"])
+        comparison = node.json("metric", "compare", metric, "--to", "2025-Q2", *flags)
+        listed = [Decimal(group["contribution"]) for group in comparison["contributors"]]
+        rest = Decimal(comparison["other"]) + Decimal(comparison["unattributed"])
+        assert sum(listed) + rest == Decimal(comparison["change"])
         assert listed == sorted(listed, key=abs, reverse=True)
-        return found
+        return comparison
 
     @pytest.mark.parametrize("metric", ["total", "net", "balance", "mean", "share"])
     def test_contributions_match_the_rows(self, node: Node, metric: str) -> None:
@@ -85,19 +85,19 @@ class TestComparison:
                 (1 if is_later else -1) * (top - before * bottom) / (bottoms[1] or 1)
             )
 
-        found = self.compare(node, metric)
-        got = {g["key"]["region"]: float(g["contribution"]) for g in found["contributors"]}
+        comparison = self.compare(node, metric)
+        got = {g["key"]["region"]: float(g["contribution"]) for g in comparison["contributors"]}
         assert got == pytest.approx(expected)
-        assert float(found["change"]) == pytest.approx(float(after - before))
-        assert float(found["other"]) == float(found["unattributed"]) == 0
+        assert float(comparison["change"]) == pytest.approx(float(after - before))
+        assert float(comparison["other"]) == float(comparison["unattributed"]) == 0
         largest = self.compare(node, metric, "--from", "2025-01..2025-03", "--limit", "2")
         assert [g["key"]["region"] for g in largest["contributors"]] == list(got)[:2]
-        assert (largest["other_groups"], largest["change"]) == (4, found["change"])
+        assert (largest["other_groups"], largest["change"]) == (4, comparison["change"])
 
     def test_values_that_groups_share_are_unattributed(self, node: Node) -> None:
-        found = self.compare(node, "kinds", "--from", "2024")
+        comparison = self.compare(node, "kinds", "--from", "2024")
         pairs = {(region, kind) for month, region, kind, _ in SALES if month > 3}
-        assert (found["change"], int(found["unattributed"])) == ("2", 2 - len(pairs))
+        assert (comparison["change"], int(comparison["unattributed"])) == ("2", 2 - len(pairs))
 
     def test_an_unknown_amount_is_reported(self, node: Node) -> None:
         assert self.compare(node, "total")["notices"] == []
@@ -106,8 +106,8 @@ class TestComparison:
 
     def test_filters_and_several_dimensions(self, node: Node) -> None:
         flags = ["--by", "kind,region", "--where", "region = 'new' OR region = 'none'"]
-        found = self.compare(node, "total", *flags)
-        assert Decimal(found["change"]) == sum(a for _, r, _, a in SALES if r == "new")
+        comparison = self.compare(node, "total", *flags)
+        assert Decimal(comparison["change"]) == sum(a for _, r, _, a in SALES if r == "new")
         flags = ["--from", "2025", "--to", "2999", "--limit", "1"]
         shown = node.cli("metric", "compare", "total", *flags, as_json=False)
         assert "(5 other)" in shown.stdout and "has not ended" in shown.stderr
@@ -129,9 +129,9 @@ class TestComparison:
     def test_pack_diff_shows_a_changed_definition(self, node: Node) -> None:
         node.cli("metric", "close", "2025-02", "--metric", "total")
         doubled = define(node, METRICS.replace("SUM(amount)}", "2 * SUM(amount)}", 1))
-        found = node.json("pack", "diff", doubled)["metrics"]
+        changes = node.json("pack", "diff", doubled)["metrics"]
         ratios = [
-            (m["metric"], m["month"], Decimal(m["after"]) / Decimal(m["before"])) for m in found
+            (m["metric"], m["month"], Decimal(m["after"]) / Decimal(m["before"])) for m in changes
         ]
         assert ratios == [("sales.total", None, 2), ("sales.total", "2025-02", 2)]
 

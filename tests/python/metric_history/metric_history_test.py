@@ -69,11 +69,11 @@ def test_amounts_equal_the_recorded_differences(history: History) -> None:
     since, until, _ = recorded
     old, new = ({row[0]: row[4] or 0 for row in recorded[at][0]} for at in (since, until))
     expected = {key: new.get(key, 0) - old.get(key, 0) for key in old | new}
-    found = sales.causes("total", since, "--until", until, "--limit", "99")
-    assert {key: found[key][0] for key in found} == {k: v for k, v in expected.items() if v}
+    causes = sales.causes("total", since, "--until", until, "--limit", "99")
+    assert {key: causes[key][0] for key in causes} == {k: v for k, v in expected.items() if v}
     command = ["metric", "why", "total", "--since", since, "--until", until, "--limit", "1"]
     text = sales.node.cli(*command, token=sales.token, as_json=False).stdout
-    assert f"({len(found) - 1} more)" in text
+    assert f"({len(causes) - 1} more)" in text
 
 
 def test_causes_and_source_bytes(node: Node) -> None:

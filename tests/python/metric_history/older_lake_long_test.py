@@ -18,9 +18,9 @@ metrics: [{{name: staged, model: deals, expression: COUNT(aws_stage)}}]
 
 
 def test_an_instant_before_the_upgrade_has_a_notice_about_lookups(tmp_path: Path) -> None:
-    node, made = opened(ROOT / "tests/compat/0.2" / ARCHIVE, tmp_path, "stopped")
+    node, manifest = opened(ROOT / "tests/compat/0.2" / ARCHIVE, tmp_path, "stopped")
     with node:
-        node.token = made["tokens"]["acme"]
+        node.token = manifest["tokens"]["acme"]
         (pack := tmp_path / "own").mkdir()
         (pack / "entities.yaml").write_text("pack: own")
         (pack / "metrics.yaml").write_text(METRICS)

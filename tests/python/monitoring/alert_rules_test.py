@@ -15,8 +15,8 @@ CASES = yaml.safe_load(Path(__file__).with_name("rule_cases.yaml").read_text())
 
 def input_series(case: dict[str, Any], *, healthy: bool) -> list[dict[str, str]]:
     series = []
-    for selector, given in case["series"].items():
-        values = given[healthy] if isinstance(given, list) else given
+    for selector, samples in case["series"].items():
+        values = samples[healthy] if isinstance(samples, list) else samples
         if values is None:
             continue
         name, _, labels = selector.rstrip("}").partition("{")

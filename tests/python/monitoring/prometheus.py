@@ -24,9 +24,9 @@ RULES = {rule["alert"]: rule for group in GROUPS for rule in group["rules"]}
 
 
 def program(name: str) -> str:
-    found = shutil.which(name, path=f"{ROOT}/.prometheus/usr/bin:{os.environ['PATH']}")
-    assert found, f"{name} is missing: run tests/tools/setup.sh test"
-    return found
+    executable = shutil.which(name, path=f"{ROOT}/.prometheus/usr/bin:{os.environ['PATH']}")
+    assert executable, f"{name} is missing: run tests/tools/setup.sh test"
+    return executable
 
 
 def promtool(*args: str | Path) -> None:

@@ -57,8 +57,8 @@ def purpose(call: Call) -> str:
         r"(?:source|entity|mart|type|table)=([a-z][^/]*(?:/_iceberg(?:/days)?)?)", call.target
     )
     other = re.search(r"node/((?:_lakewright/)?\w+)", call.target)
-    found = table or other
-    return f"{'LIST' if call.is_listing else 'PUT'} {found[1] if found else call.target}"
+    match = table or other
+    return f"{'LIST' if call.is_listing else 'PUT'} {match[1] if match else call.target}"
 
 
 def test_an_idle_push_stream(cluster: Cluster, meter: Meter) -> None:

@@ -76,13 +76,13 @@ def test_clickhouse_reads_the_printed_path(sales: Sales, store: Seaweed, meter: 
     url = state["path"].replace("s3:/", f"http://127.0.0.1:{store.port}")
     # A catalog gives it the table's root and the metadata file.
     root, file = url.removesuffix("_iceberg"), state["metadata_location"].split("/entity=sale/")[1]
-    found = clickhouse(
+    answers = clickhouse(
         sales.node.dir,
         f"SELECT id FROM icebergS3('{url}', '{KEY}', '{SECRET}')",
         f"SELECT id FROM icebergS3('{root}', '{KEY}', '{SECRET}', "
         f"SETTINGS iceberg_metadata_file_path = '{file}')",
     )
-    assert found == [list(range(140))] * 2
+    assert answers == [list(range(140))] * 2
 
 
 def test_a_small_change_is_published_with_six_puts(sales: Sales, meter: Meter) -> None:
@@ -91,10 +91,10 @@ def test_a_small_change_is_published_with_six_puts(sales: Sales, meter: Meter) -
     sales.send([0])
     with meter.recording() as calls:
         sales.publish("silver.sale")
-    own = [call for call in calls if "/entity=sale/" in call.target]
-    assert not listings(own, "")
-    assert 4 <= sum(call.has_write_price for call in own) <= 6
-    fetched = [call.target for call in own if call.method == "GET"]
+    sale_calls = [call for call in calls if "/entity=sale/" in call.target]
+    assert not listings(sale_calls, "")
+    assert 4 <= sum(call.has_write_price for call in sale_calls) <= 6
+    fetched = [call.target for call in sale_calls if call.method == "GET"]
     assert len(fetched) <= 4 and all("/_iceberg/metadata/" in key for key in fetched), fetched
 
 

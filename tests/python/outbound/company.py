@@ -119,8 +119,8 @@ class AccountHandler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         account, body = self.server, self.rfile.read(int(self.headers["content-length"] or 0))
         pattern = r"Credential=(\w+)/\d+/([^/]+)/([^/]+)/.*SignedHeaders=([^,]+), Signature=(\w+)"
-        found = re.search(pattern, self.headers["authorization"] or "")
-        key, region, service, names, given = found.groups() if found else [""] * 5
+        match = re.search(pattern, self.headers["authorization"] or "")
+        key, region, service, names, sent_signature = match.groups() if match else [""] * 5
         caller = account.sessions.get(self.headers["x-amz-security-token"], key)
         is_proxied = self.client_address[0] == PROXIED
         account.calls.append(
@@ -130,7 +130,7 @@ class AccountHandler(BaseHTTPRequestHandler):
             headers = {name: self.headers[name] for name in names.split(";")}
             request = AWSRequest(self.command, account.url + self.path, headers, body)
             auth = SigV4Auth(Credentials(key, SECRET), service, region)
-            assert signature(auth, request, self.headers["x-amz-date"]) == given
+            assert signature(auth, request, self.headers["x-amz-date"]) == sent_signature
         if service in account.outages:
             self.reply(503, "{}")
         elif self.path in account.denied_paths:
@@ -212,11 +212,11 @@ class Rds(socketserver.ThreadingTCPServer):
 
     def verify(self, token: str) -> None:
         query = dict(parse_qsl(urlsplit(f"https://{token}").query))
-        given = query.pop("X-Amz-Signature")
+        sent_signature = query.pop("X-Amz-Signature")
         assert token.startswith(f"{self.address}/?Action=connect&DBUser=postgres&")
         request = AWSRequest("GET", f"https://{self.address}/", params=query)
         auth = SigV4QueryAuth(Credentials("ASIATEST", SECRET), "rds-db", "eu-west-1")
-        assert signature(auth, request, query["X-Amz-Date"]) == given
+        assert signature(auth, request, query["X-Amz-Date"]) == sent_signature
         self.roles.add(self.account.sessions[query["X-Amz-Security-Token"]])
 
 

@@ -47,12 +47,12 @@ def execute(portal: str = "", rows: int = 0) -> bytes:
 
 def columns(body: bytes) -> list[tuple[bytes, int, int, int]]:
     """Returns the name, type, size and format of each column in a RowDescription."""
-    found, rest = [], body[2:]
+    described, rest = [], body[2:]
     while rest:
         name, rest = rest.split(b"\0", 1)
-        found.append((name, *struct.unpack_from("!6xih4xh", rest)))
+        described.append((name, *struct.unpack_from("!6xih4xh", rest)))
         rest = rest[18:]
-    return found
+    return described
 
 
 class Client:
@@ -81,7 +81,7 @@ class Client:
 @contextmanager
 def client(parameters: dict[str, Any]) -> Iterator[Client]:
     """Logs in with psycopg and takes over its socket."""
-    with psycopg.connect(**parameters) as c, socket.socket(fileno=socket.dup(c.fileno())) as own:
-        taken = Client(own)
+    with psycopg.connect(**parameters) as c, socket.socket(fileno=socket.dup(c.fileno())) as duplicate:
+        taken = Client(duplicate)
         with taken.input:
             yield taken

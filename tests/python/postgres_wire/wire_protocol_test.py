@@ -196,17 +196,17 @@ ERRORS = [
 
 @pytest.mark.parametrize("name", SCRIPTS)
 def test_conversation(node: Node, reference: dict[str, Any], name: str) -> None:
-    with client(node.postgres()) as ours, client(reference) as theirs:
+    with client(node.postgres()) as lakewright, client(reference) as postgres:
         for step in SCRIPTS[name]:
             data = query(step) if isinstance(step, str) else step + SYNC
-            assert ours.send(data) == theirs.send(data), step
+            assert lakewright.send(data) == postgres.send(data), step
 
 
 def test_sqlstates(node: Node, reference: dict[str, Any]) -> None:
-    with client(node.postgres()) as ours, client(reference) as theirs:
-        ours.send(query("SET default_transaction_read_only = on"))
-        found, expected = ({sql: c.errors(query(sql)) for sql in ERRORS} for c in (ours, theirs))
-    assert found == expected
+    with client(node.postgres()) as lakewright, client(reference) as postgres:
+        lakewright.send(query("SET default_transaction_read_only = on"))
+        actual, expected = ({sql: c.errors(query(sql)) for sql in ERRORS} for c in (lakewright, postgres))
+    assert actual == expected
 
 
 @pytest.mark.parametrize(
@@ -225,16 +225,16 @@ def test_sqlstates(node: Node, reference: dict[str, Any]) -> None:
     ids=range(9),
 )
 def test_rejected_input(node: Node, data: bytes, state: str) -> None:
-    with client(node.postgres()) as ours:
-        assert ours.errors(data) == [state]
+    with client(node.postgres()) as session:
+        assert session.errors(data) == [state]
 
 
 def test_limits_per_connection(node: Node) -> None:
-    with client(node.postgres()) as ours:
-        assert not ours.errors(b"".join(parse("", f"s{n}") for n in range(1000)) + SYNC)
-        assert ours.errors(parse("", "more") + SYNC) == ["54000"]
+    with client(node.postgres()) as session:
+        assert not session.errors(b"".join(parse("", f"s{n}") for n in range(1000)) + SYNC)
+        assert session.errors(parse("", "more") + SYNC) == ["54000"]
         portals = b"".join(bind(name="s0", portal=f"p{n}") for n in range(64))
-        assert not ours.errors(portals + SYNC)
-        assert ours.errors(portals + bind(name="s0", portal="more") + SYNC) == ["54000"]
-        assert not ours.errors(query("BEGIN;" + "SAVEPOINT same;" * 1001))
-        assert ours.errors(query("SAVEPOINT a; SAVEPOINT b;" * 500)) == ["54000"]
+        assert not session.errors(portals + SYNC)
+        assert session.errors(portals + bind(name="s0", portal="more") + SYNC) == ["54000"]
+        assert not session.errors(query("BEGIN;" + "SAVEPOINT same;" * 1001))
+        assert session.errors(query("SAVEPOINT a; SAVEPOINT b;" * 500)) == ["54000"]

@@ -111,13 +111,13 @@ def test_tenants_have_their_own_tables_and_connection_limits(node: Node) -> None
     with client(node.postgres(other)) as c:
         for table in "orders", "acme.silver.orders":
             assert c.errors(query(f"SELECT * FROM {table}")) == ["42P01"]
-    with ExitStack() as held:
+    with ExitStack() as stack:
         for token, setting in (other, "max_tenant_connections"), (node.token, "max_connections"):
             with pytest.raises(psycopg.OperationalError, match=setting):
                 for _ in range(9):
-                    last = held.enter_context(client(node.postgres(token)))
+                    last = stack.enter_context(client(node.postgres(token)))
         assert last.send(message("X")) == []
-        assert held.enter_context(client(node.postgres())).send(message("X")) == []
+        assert stack.enter_context(client(node.postgres())).send(message("X")) == []
 
 
 def test_cursors_share_the_query_limit_with_flight(node: Node) -> None:

@@ -163,5 +163,5 @@ def test_parameters_in_context(
 def test_prepared_statement_with_changing_values(ours: Connection, theirs: Connection) -> None:
     sql = "SELECT amount * %s, %s FROM orders WHERE id = 1"
     for values in [Decimal(2), None], [Decimal("0.125"), "a"], [Decimal("1E+10"), "1"]:
-        found = ours.execute(sql, values, prepare=True, binary=True).fetchall()
-        assert found == theirs.execute(sql, values).fetchall()
+        rows = ours.execute(sql, values, prepare=True, binary=True).fetchall()
+        assert rows == theirs.execute(sql, values).fetchall()

@@ -30,10 +30,10 @@ def source(path: str) -> str:
 
 def capture(path: str, pattern: str) -> tuple[str, ...]:
     """Returns the groups of the pattern's only match, with whitespace runs read as one space."""
-    found = {match.groups() for match in re.finditer(pattern, " ".join(source(path).split()))}
-    if len(found) != 1:
-        raise ValueError(f"{path}: expected one match for `{pattern}`, found {len(found)}")
-    return found.pop()
+    captures = {match.groups() for match in re.finditer(pattern, " ".join(source(path).split()))}
+    if len(captures) != 1:
+        raise ValueError(f"{path}: expected one match for `{pattern}`, found {len(captures)}")
+    return captures.pop()
 
 
 def constant(path: str, name: str) -> float:

@@ -142,11 +142,11 @@ def check(node: Node, seed: int, count: int, changes: int) -> None:
             shop.change(["sale", "refund"][turn % 3])
         assert {shop.marts[name]["sql"]: rows for name, rows in shop.wrong().items()} == {}, turn
         marts = shop.settle()
-        for name, own in marts.items():
-            reason = own["full_reason"] or ""
+        for name, state in marts.items():
+            reason = state["full_reason"] or ""
             assert "failed" not in reason, (reason, shop.marts[name]["sql"])
-            if own["snapshot"] != before[name]["snapshot"] and (reason or own["changed_keys"]):
-                methods[own["refresh"]] += 1
+            if state["snapshot"] != before[name]["snapshot"] and (reason or state["changed_keys"]):
+                methods[state["refresh"]] += 1
         before = marts
     for name, keys in shop.marts.items():
         stored = node.sql(f"SELECT k, g, v FROM {name}")

@@ -78,8 +78,8 @@ def write_pack(directory: Path, marts: dict[str, Record]) -> str:
     listed = []
     for name, keys in marts.items():
         (directory / "marts" / f"{name}.sql").write_text(keys["sql"])
-        own = {"name": name, "description": name, "sql": f"marts/{name}.sql"}
-        listed.append({"debounce_seconds": 0.1} | keys | own)
+        definition = {"name": name, "description": name, "sql": f"marts/{name}.sql"}
+        listed.append({"debounce_seconds": 0.1} | keys | definition)
     (directory / "marts.yaml").write_text(json.dumps({"marts": listed}, indent=1))
     return str(directory)
 
@@ -166,7 +166,7 @@ class Shop:
     def wrong(self) -> dict[str, Any]:
         """Returns the missing and surplus rows of the marts that differ from DuckDB."""
         self.settle()
-        peer, found = duckdb.connect(), {}
+        peer, mismatches = duckdb.connect(), {}
         for table, rows in self.rows.items():
             peer.register(
                 f"raw_{table}", pa.Table.from_pylist([r for r in rows.values() if "op" not in r])
@@ -187,5 +187,5 @@ class Shop:
                 expected = Counter(peer.execute(f"FROM {name}").fetchall())
                 cursor.execute(f"SELECT * EXCEPT (as_of_date) FROM gold.{name}")
                 if (got := Counter(cursor.fetchall())) != expected:
-                    found[name] = (list(expected - got)[:5], list(got - expected)[:5])
-        return found
+                    mismatches[name] = (list(expected - got)[:5], list(got - expected)[:5])
+        return mismatches

@@ -69,13 +69,13 @@ def test_any_other_object_blocks_nothing(lake: Stocked, kind: str, harm: str) ->
             node.error("storage", "scrub", token=node.admin)
             assert not damaged(node)
             return
-        found = faults(node)
+        reported = faults(node)
         if outcome is Outcome.LOST or (outcome is Outcome.UNLISTED and harm != "delete"):
-            assert path in found and path in repr(node.json("status", token=node.admin)["problems"])
+            assert path in reported and path in repr(node.json("status", token=node.admin)["problems"])
             assert path in repr(node.json("quality", "alerts", token=node.admin)) + alerts(
                 node, "object_lost"
             )
-        assert path in found or outcome is not Outcome.SCRUBBED
+        assert path in reported or outcome is not Outcome.SCRUBBED
         # Caches would hide the damage.
         node.kill()
         node.start()

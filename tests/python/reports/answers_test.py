@@ -121,7 +121,7 @@ def test_an_invalid_pack_is_refused_with_its_line(shop: Shop) -> None:
 def test_a_diff_names_the_reports_that_change(shop: Shop) -> None:
     pack = shop.pack({"reports/other.yaml": REPORT})
     changes = shop.json("pack", "diff", str(pack))["definitions"]
-    assert [(own["kind"], own["name"], own["action"]) for own in changes] == [
+    assert [(change["kind"], change["name"], change["action"]) for change in changes] == [
         ("report", "shop", "remove"),
         ("report", "other", "create"),
     ]
@@ -137,7 +137,7 @@ def test_a_viewer_and_their_assistant_read_only_what_is_granted(shop: Shop) -> N
     listed, read = ask(
         shop.node, ("list_reports", {}), ("read_report", {"report": "shop"}), token=viewer
     )
-    assert [own["filters"] for own in listed["reports"]] == [["buyer"]]
+    assert [report["filters"] for report in listed["reports"]] == [["buyer"]]
     assert [(b["title"], b["rows"]) for b in read["blocks"] if not b["error"]] == [
         ("Orders", [["8"]])
     ]

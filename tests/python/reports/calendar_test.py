@@ -58,8 +58,8 @@ def test_a_query_follows_the_calendar(lake: Node) -> None:
         other.sql(f"CREATE TABLE silver.call AS FROM read_csv('{file}')")
         for block, (sql, shown) in zip(saved["blocks"], QUERIES.values(), strict=False):
             january = "strftime(moment, '%Y-%m') = '2025-01'"
-            found = other.sql(f"SELECT {shown} FROM ({sql}) WHERE {january} ORDER BY 1").fetchall()
-            assert block["rows"] == [[str(value)] for (value,) in found], block["title"]
+            rows = other.sql(f"SELECT {shown} FROM ({sql}) WHERE {january} ORDER BY 1").fetchall()
+            assert block["rows"] == [[str(value)] for (value,) in rows], block["title"]
 
     page = Site(lake).http(tenant.token).get(f"/reports/{saved['id']}").text
     assert amount(blocks(page)["Units"]) == "110"

@@ -17,7 +17,7 @@ def test_only_the_owner_lists_and_changes_a_report_until_it_is_shared(shop: Shop
     assert shop.save(report | {"shared": True, "position": 1}, "--replace") == saved
     assert shop.titles(other) == ["Q&A + 100%", "Shop"]
     with Api(shop.node, other) as api:
-        assert [own["id"] for own in api("ListReports", menu=True)["reports"]] == ["shop"]
+        assert [listed["id"] for listed in api("ListReports", menu=True)["reports"]] == ["shop"]
         for name, fields in {
             "DeleteReport": {},
             "SaveReport": {"definition": yaml.safe_dump(report)},
@@ -68,10 +68,10 @@ def test_a_report_goes_with_its_owner_or_an_erased_person(shop: Shop) -> None:
 
 def test_watched_reports_send_their_figures_and_are_exported(shop: Shop) -> None:
     goal = {"title": "Goal", "show": "figure", "period": "none", "sql": "SELECT 'Q1' AS q, 42 AS n"}
-    own = {"title": "Board", "period": "2025-01", "blocks": [REVENUE, goal]}
+    board = {"title": "Board", "period": "2025-01", "blocks": [REVENUE, goal]}
     with receiving() as inbox:
         shop.run("webhook", "create", "team", inbox.url, "--kind=watch")
-        shop.save(own)
+        shop.save(board)
         shop.run("report", "watch", "Board", "--webhook=team")
         assert inbox.next() == [
             "Board",
@@ -92,11 +92,11 @@ def test_watched_reports_send_their_figures_and_are_exported(shop: Shop) -> None
             "Note: Orders: Not limited to the period",
             "Note: Revenue omits 2 rows without a price",
         ]
-        shop.save(own | {"period": "2024"}, "--replace")
+        shop.save(board | {"period": "2024"}, "--replace")
         files = shop.export()
         questions = yaml.safe_load(files["questions.yaml"])
         assert questions["Board"] == {
-            "report": own | {"period": "2024"},
+            "report": board | {"period": "2024"},
             "watch": {"webhook": "team", "weekly": True},
         }
         assert shop.apply(files, "--dry-run") == []

@@ -157,7 +157,7 @@ def test_a_definition_that_does_not_fit_its_table_is_reported(node: Node) -> Non
         "key: [body], text: [absent]": "has no column absent",
         "key: [body], text: [mail]": "set `pii: true`",
     }
-    indexes = [f"- {{name: m{n}, table: gold.memos, {own}}}" for n, own in enumerate(wrong)]
+    indexes = [f"- {{name: m{n}, table: gold.memos, {keys}}}" for n, keys in enumerate(wrong)]
     indexes.append("- {name: typo, table: gold.memo, key: [id], text: [body]}")
     pin(node, {"platinum.yaml": "\n".join(["search:", *indexes])})
     alerts = "SELECT message FROM system.alerts WHERE kind = 'mart_failed' ORDER BY subject"

@@ -48,8 +48,8 @@ def test_a_directory_is_searchable_when_load_returns(lake: Node, tmp_path: Path)
         ("money", ("50% [draft].HTML", "Café")),
         ("rain", ("forecast.pdf", "forecast")),
     ]:
-        found = lake.sql(f"SELECT path, title FROM search('documents_text', '{query}', 1)")
-        assert found == [expected]
+        hits = lake.sql(f"SELECT path, title FROM search('documents_text', '{query}', 1)")
+        assert hits == [expected]
 
 
 def test_a_reload_deletes_only_removed_documents(lake: Node, tmp_path: Path) -> None:

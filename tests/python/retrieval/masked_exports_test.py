@@ -30,8 +30,8 @@ def notes(tmp_path_factory: pytest.TempPathFactory, service: Meanings) -> Iterat
         root = (node.data / "admin.token").read_text().strip()
         roles = "--role=admin,operator,engineer,analyst"
         node.cli("user", "create", "--tenant=acme", "--email=a@x.example", roles, token=root)
-        made = node.json("token", "create", "--tenant=acme", "--user=a@x.example", token=root)
-        node.token = made["secret"]
+        created = node.json("token", "create", "--tenant=acme", "--user=a@x.example", token=root)
+        node.token = created["secret"]
         yield node
 
 
@@ -104,7 +104,7 @@ def test_a_webhook_and_the_log_get_no_values(notes: Node) -> None:
         subjects = {"title_passed": "wages", "mart_failed": "paid"}
 
         def has_arrived(kind: str) -> bool:
-            return any(own["kind"] == kind and subjects[kind] in own["subject"] for own in posted)
+            return any(alert["kind"] == kind and subjects[kind] in alert["subject"] for alert in posted)
 
         wait_until("the alerts arrive", lambda: all(map(has_arrived, subjects)), 90)
         server.shutdown()

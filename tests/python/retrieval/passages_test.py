@@ -48,8 +48,8 @@ def test_a_document_has_as_many_passages_as_requested(node: Node, mode: str) -> 
     assert len(chunks) > 2
     for passages, expected in [("", 1), (", passages => 2", 2), (", passages => 99", len(chunks))]:
         hits = search(node, f"50, mode => '{mode}'{passages}")
-        own = [(passage,) for path, passage in hits if path == "policy.md"]
-        assert len(set(own)) == len(own) == expected and set(own) <= set(chunks)
+        policy_passages = [(passage,) for path, passage in hits if path == "policy.md"]
+        assert len(set(policy_passages)) == len(policy_passages) == expected and set(policy_passages) <= set(chunks)
         assert len(hits) == expected + 3
 
 
@@ -93,8 +93,8 @@ def test_a_repeated_heading_is_not_an_overlap(node: Node, tmp_path: Path) -> Non
     sections = [f"## Tool\n\n{filler(term[:3]) * 3}\n\n### Warranty\n\n{term}" for term in terms]
     (folder / "tools.md").write_text("\n\n".join(sections))
     node.cli("load", str(folder))
-    (found,) = ask(node, ("search", {"index": "terms_text", "query": "warranty", "passages": 9}))
-    assert [json.dumps(found["rows"]).count(term) for term in terms] == [1, 1, 1]
+    (answer,) = ask(node, ("search", {"index": "terms_text", "query": "warranty", "passages": 9}))
+    assert [json.dumps(answer["rows"]).count(term) for term in terms] == [1, 1, 1]
 
 
 def test_a_document_beyond_the_size_limit_hides_no_hit(node: Node, tmp_path: Path) -> None:
@@ -160,7 +160,7 @@ def test_word_files_are_loaded_updated_and_deleted(node: Node, tmp_path: Path) -
     (folder / "cut.docx").write_bytes((folder / "travel.docx").read_bytes()[:900])
     (folder / "~$travel.docx").write_bytes(b"\x05owner")
     (loaded,) = node.json("load", str(folder), "--word")
-    assert [Path(own["location"]).name for own in loaded["skipped_documents"]] == ["cut.docx"]
+    assert [Path(document["location"]).name for document in loaded["skipped_documents"]] == ["cut.docx"]
     text = (
         "# Travel & expenses\n\n## Claims\n\nFile a claim\twithin <30> days, in Köln.\n\n"
         "- Keep receipts\n\nMeal | Limit\n\nDinner | 40 EUR"

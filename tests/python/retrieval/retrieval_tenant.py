@@ -62,7 +62,7 @@ def current(node: Node, index: str) -> None:
 def dataset(node: Node, index: str) -> lancedb.table.Table:
     """Publishes an index and opens it with LanceDB."""
     current(node, index)
-    (listed,) = [own for own in node.json("lance", "publish") if own["index"] == index]
+    (listed,) = [export for export in node.json("lance", "publish") if export["index"] == index]
     # LanceDB would look for any other lake at AWS.
     assert listed["is_current"] and str(node.lake) in listed["uri"]
     return lancedb.connect(listed["uri"].removesuffix("/vectors.lance")).open_table("vectors")

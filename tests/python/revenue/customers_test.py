@@ -90,11 +90,11 @@ def seller(node: Node) -> Seller:
 
 
 def test_identifiers_and_overrides_link_records(node: Node) -> None:
-    found = node.sql(
+    rows = node.sql(
         "SELECT customer_id::int, customer_name, aws_accounts::int[], opportunities, crm_accounts "
         f"FROM customer_mart WHERE customer_id < '{account(100)}' ORDER BY 1"
     )
-    assert found == [
+    assert rows == [
         (2, "Alder Group", [1, 2], ["O1", "O2"], ["C1"]),
         (3, "Birch, Inc.", [3], ["O3"], None),
         (4, "BIRCH GmbH", [4], ["O4"], None),
@@ -113,8 +113,8 @@ def test_links_are_transitive(node: Node) -> None:
         groups = [group for group in groups if not group & pair] + [merged]
     expected = [sorted(key for key in PAIRS if PAIRS[key][0] in group) for group in groups]
     assert max(map(len, expected)) > 10
-    found = node.sql("SELECT opportunities FROM customer_mart WHERE customer_name LIKE 'G%'")
-    assert sorted(keys for (keys,) in found) == sorted(expected)
+    rows = node.sql("SELECT opportunities FROM customer_mart WHERE customer_name LIKE 'G%'")
+    assert sorted(keys for (keys,) in rows) == sorted(expected)
 
 
 def test_similar_names_are_suggested(node: Node) -> None:

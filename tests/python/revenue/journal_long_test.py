@@ -57,12 +57,12 @@ def test_receivables_equal_the_journal(node: Node) -> None:
         "outstanding) FROM metrics.receivables",
         "receivable_balance) FROM metrics.receivable_history",
     ):
-        found = node.sql(f"SELECT channel, MEASURE({metric} GROUP BY 1")
-        assert {channel: float(usd) for channel, usd in found} == expected
+        rows = node.sql(f"SELECT channel, MEASURE({metric} GROUP BY 1")
+        assert {channel: float(usd) for channel, usd in rows} == expected
 
 
 def test_only_unpaid_invoices_are_overdue(node: Node) -> None:
-    found = node.sql(
+    rows = node.sql(
         "SELECT agreement_id, 100 * sum(awaiting_buyer) FROM open_items "
         "WHERE is_current AND days_overdue > 0 GROUP BY 1"
     )
@@ -74,7 +74,7 @@ def test_only_unpaid_invoices_are_overdue(node: Node) -> None:
             if is_unpaid and invoice.day + timedelta(30) < TODAY:
                 expected[sale.contract_id] += invoice.cents + invoice.tax
     credited = {sale.contract_id for sale in SALES if sale.fate in ("credited", "refunded")}
-    assert {name: cents for name, cents in found if name not in credited} == {
+    assert {name: cents for name, cents in rows if name not in credited} == {
         name: cents for name, cents in expected.items() if name not in credited
     }
 
@@ -88,13 +88,13 @@ def test_the_outlook_splits_by_channel(node: Node) -> None:
     ):
         assert set(node.sql(query)) == {("azure",), ("direct",)}, query
     # The remaining instalments are inferred from the invoices so far.
-    found = dict(
+    scheduled = dict(
         node.sql("SELECT agreement_id, 100 * sum(amount) FROM billing_schedule GROUP BY 1")
     )
     running = [s for s in SALES if s.fate == "paid" and TODAY < s.end < TODAY + timedelta(300)]
     assert any(sale.cents > sale.billed(TODAY) for sale in running)
     for sale in running:
-        assert found.get(sale.contract_id, 0) == sale.cents - sale.billed(TODAY), sale
+        assert scheduled.get(sale.contract_id, 0) == sale.cents - sale.billed(TODAY), sale
 
 
 def test_a_prepaid_monthly_fee_is_not_forecast_again(node: Node, seller: Seller) -> None:

@@ -51,9 +51,9 @@ def differences(
                 for month in months[1:]:
                     expected[channel, month] += expected[channel, add_months(month, -1)]
         measured = f"SELECT channel, month, MEASURE({name}) FROM metrics.{model} WHERE {where}"
-        found = Counter(nonzero(node.sql(f"{measured} GROUP BY 1, 2")))
-        keys = found.keys() | expected.keys()
-        wrong += [(metric, *k, found[k], expected[k]) for k in keys if found[k] != expected[k]]
+        actual = Counter(nonzero(node.sql(f"{measured} GROUP BY 1, 2")))
+        keys = actual.keys() | expected.keys()
+        wrong += [(metric, *k, actual[k], expected[k]) for k in keys if actual[k] != expected[k]]
     return wrong
 
 

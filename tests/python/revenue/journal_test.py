@@ -162,11 +162,11 @@ def test_each_account_equals_its_metric(node: Node) -> None:
 
 
 def test_contracts_earn_day_by_day(node: Node) -> None:
-    found = by_month(node, "-100 * amount_local", "account IN ('revenue', 'credits', 'bad_debts')")
+    recognized = by_month(node, "-100 * amount_local", "account IN ('revenue', 'credits', 'bad_debts')")
     for sale in SALES:
         total = 0
         for month in MONTHS:
-            total += found[sale.contract_id, month]
+            total += recognized[sale.contract_id, month]
             expected = sale.earned(reporting_day(month, TODAY))
             assert float(total) == pytest.approx(float(expected), abs=2), (sale, month)
 
@@ -210,9 +210,9 @@ def test_examples_of_stripe(node: Node, name: str) -> None:
     first = date.fromisoformat(start).replace(day=1) if start else JAN
     for account, changes in expected.items():
         sign = "-" if account.endswith("revenue") else ""
-        found = by_month(node, f"{sign}amount_usd", f"account = '{account}'")
+        posted = by_month(node, f"{sign}amount_usd", f"account = '{account}'")
         months = (add_months(first, n) for n in range(len(changes)))
-        assert [found[f"invoice:{name}", month] for month in months] == changes, account
+        assert [posted[f"invoice:{name}", month] for month in months] == changes, account
 
 
 def test_a_customer_that_moves_is_neither_new_nor_churned(node: Node) -> None:

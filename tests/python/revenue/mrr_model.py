@@ -142,20 +142,20 @@ def unknown_movements(kind: str, change: int, before: Unconverted, now: Unconver
 def customer_bridge(own: list[Contract], rates: Rates, today: date) -> Bridge:
     rows: defaultdict[date, Counter[str]] = defaultdict(Counter)
     month, had_mrr = min(c.latest.start for c in own).replace(day=1), False
-    held: Counter[str] = Counter()
+    balances: Counter[str] = Counter()
     unconverted: Unconverted = Counter()
     unknown: defaultdict[date, set[str]] = defaultdict(set)
     while month <= today:
         day, next_day = (min(add_months(month, n) - timedelta(1), today) for n in (1, 2))
         row, next_row = rows[month], rows[add_months(month, 1)]
-        held_before, held = held, Counter()
+        held_before, balances = balances, Counter()
         unconverted_before = unconverted
         unconverted = Counter()
         for c in (c for c in own if c.latest.start <= day < c.stop and c.mrr(day)):
             usd, later = (to_usd(rates, c.mrr(day), c.latest.currency, d) for d in (day, next_day))
             row.update(unpriced=int(usd is None), unpriced_mrr=int(usd is None))
             row["is_active"] = next_row["was_active"] = 1
-            held[c.latest.product] += later if usd else 0
+            balances[c.latest.product] += later if usd else 0
             if usd is None:
                 unconverted[c.latest.product, c.latest.currency] += c.mrr(day)
                 unknown[month] |= {"mrr_usd", "arr_usd"}
@@ -166,7 +166,7 @@ def customer_bridge(own: list[Contract], rates: Rates, today: date) -> Bridge:
                 next_row.update(opening_usd=usd, fx_usd=later - usd)
                 rows[add_months(month, 12)]["mrr_year_ago_usd"] += usd
         row["product_churn_usd"] = -sum(
-            n for product, n in held_before.items() if product not in held
+            n for product, n in held_before.items() if product not in balances
         )
         change = row["mrr_usd"] - row["opening_usd"] - row["fx_usd"]
         if not had_mrr:
@@ -179,7 +179,7 @@ def customer_bridge(own: list[Contract], rates: Rates, today: date) -> Bridge:
             kind = "expansion_usd" if change > 0 else "contraction_usd"
         row[kind] = change
         unknown[month] |= unknown_movements(kind, change, unconverted_before, unconverted)
-        if any(product not in held for product, _ in unconverted_before):
+        if any(product not in balances for product, _ in unconverted_before):
             unknown[month].add("product_churn_usd")
         had_mrr |= row["mrr_usd"] > 0 or bool(unconverted)
         month = add_months(month, 1)
@@ -197,11 +197,11 @@ def bridge(arrivals: list[Version], rates: Rates, today: date, grace: int = 30) 
         kept = [v for _, v in sorted({v.updated: v for v in (first, *others)}.items())]
         if kept[-1].status not in ("ROLLED_BACK", "SUPERSEDED") and first.resource == "SaaSProduct":
             agreements.append(kept)
-    found = (c for chain in grouped(agreements, lambda a: a[0].chain) for c in contracts(chain))
+    all_contracts = (c for chain in grouped(agreements, lambda a: a[0].chain) for c in contracts(chain))
     result: Bridge = {}
-    for own in grouped(found, lambda c: c.latest.customer):
-        apply_grace(own, grace)
-        result |= customer_bridge(own, rates, today)
+    for customer_contracts in grouped(all_contracts, lambda c: c.latest.customer):
+        apply_grace(customer_contracts, grace)
+        result |= customer_bridge(customer_contracts, rates, today)
     return result
 
 

@@ -21,7 +21,7 @@ def test_bridge_follows_late_and_repeated_records(node: Node) -> None:
     arrivals = generate(1500, TODAY, seed=2)
     arrivals += rng.sample(arrivals, 100)
     arrivals.sort(key=lambda v: v.updated + timedelta(rng.choice([0, 0, 0, rng.randrange(200)])))
-    done, known = 0, {}
+    done, figures_at = 0, {}
     # The total of all customers is null, because some lack a rate.
     mrr = "SELECT month, customer_id, MEASURE(mrr) FROM metrics.revenue {} "
     mrr += "GROUP BY 1, 2 ORDER BY 1, 2"
@@ -31,7 +31,7 @@ def test_bridge_follows_late_and_repeated_records(node: Node) -> None:
         seller.wait_for_refresh()
         assert seller.bridge() == bridge(arrivals[:end], RATES, TODAY)
         [(now,)] = node.sql("SELECT now()")
-        done, known[now] = end, node.sql(mrr.format(""))
+        done, figures_at[now] = end, node.sql(mrr.format(""))
     refreshes = [mart["refresh"] for mart in node.json("mart", "list") if mart["name"] in MARTS]
     assert len(refreshes) == len(MARTS) and "full" not in refreshes
     recognized = "SELECT * FROM recognition_mart ORDER BY agreement_id, month"
@@ -41,5 +41,5 @@ def test_bridge_follows_late_and_repeated_records(node: Node) -> None:
     node.cli("mart", "rebuild", "recognition_mart", timeout=600)
     assert node.sql(recognized) == refreshed
     assert seller.bridge() == bridge(arrivals, RATES, TODAY)
-    for instant, figures in known.items():
+    for instant, figures in figures_at.items():
         assert node.sql(mrr.format(f"WHERE known_at = '{instant.isoformat()}'")) == figures

@@ -201,8 +201,8 @@ def seller(node: Node) -> Seller:
 
 def monthly(node: Node, column: str, customer: str, mart: str = "revenue_mart") -> list[Any]:
     query = f"SELECT month, sum({column}) FROM {mart} WHERE customer_id = '{customer}' GROUP BY 1"
-    found = dict(node.sql(query))
-    return [found.get(month, 0) for month in (JAN, FEB, MAR, APR, MAY, JUN)]
+    by_month = dict(node.sql(query))
+    return [by_month.get(month, 0) for month in (JAN, FEB, MAR, APR, MAY, JUN)]
 
 
 @pytest.mark.parametrize("name", HISTORIES)
@@ -213,8 +213,8 @@ def test_mrr_of_a_named_history(node: Node, name: str) -> None:
 def test_bridge_equals_the_model(seller: Seller) -> None:
     expected = bridge(MODELLED, RATES, TODAY)
     assert len({column for row in expected.values() for column in row}) == 15
-    found = {key: row for key, row in seller.bridge().items() if (key[0] or "x")[0] != "x"}
-    assert found == expected
+    actual = {key: row for key, row in seller.bridge().items() if (key[0] or "x")[0] != "x"}
+    assert actual == expected
 
 
 def test_every_row_adds_up(node: Node) -> None:
@@ -274,8 +274,8 @@ def test_recognized_revenue_equals_the_model(node: Node) -> None:
         "SELECT chain_id, currency, month, (sum(recognized_local) * 100)::bigint "
         "FROM recognition_mart GROUP BY 1, 2, 3"
     )
-    found = {tuple(key): cents for *key, cents in rows}
-    assert differences(list(tracks(GENERATED)), found, TODAY) == []
+    actual = {tuple(key): cents for *key, cents in rows}
+    assert differences(list(tracks(GENERATED)), actual, TODAY) == []
 
 
 @pytest.mark.parametrize(
@@ -299,11 +299,11 @@ def test_a_complete_total_has_no_warning(node: Node) -> None:
 
 
 def test_ledger_adds_up_to_what_buyers_owe(node: Node) -> None:
-    found = node.sql(
+    rows = node.sql(
         "SELECT agreement_id, sum(amount_local) * 100 FROM booking_ledger "
         "WHERE agreement_id LIKE 'agmt-%' GROUP BY 1 HAVING sum(amount_local) <> 0"
     )
-    assert dict(found) == commitments(GENERATED)
+    assert dict(rows) == commitments(GENERATED)
 
 
 def test_customer_is_active_while_it_pays(node: Node) -> None:

@@ -63,13 +63,13 @@ def first_day(day: date) -> date:
 
 
 def test_revenue_equals_the_model(node: Node, sold: list[list[Deal]]) -> None:
-    found = cents(node, "chain_id, currency, month", "recognized_local", "recognition_mart")
-    assert differences(sold, found, TODAY) == []
+    recognized = cents(node, "chain_id, currency, month", "recognized_local", "recognition_mart")
+    assert differences(sold, recognized, TODAY) == []
 
 
 def test_deferred_revenue_is_billed_and_not_earned(node: Node, sold: list[list[Deal]]) -> None:
     keys, balance = "chain_id, currency, month", "deferred_local - unbilled_local"
-    found = cents(node, keys, balance, "recognition_mart")
+    balances = cents(node, keys, balance, "recognition_mart")
     for name, currency in {(d.latest.chain, d.latest.currency) for track in sold for d in track}:
         chain = [track for track in sold if track[0].latest.chain == name]
         invoices = [
@@ -78,7 +78,7 @@ def test_deferred_revenue_is_billed_and_not_earned(node: Node, sold: list[list[D
         for month in MONTHS:
             billed = sum(i.cents for i in invoices if i.day <= reporting_day(month, TODAY))
             earned = to_date(chain, currency, month, TODAY)
-            error = found[name, currency, month] - (billed - earned.cents)
+            error = balances[name, currency, month] - (billed - earned.cents)
             assert abs(error) <= earned.tolerance, (name, month)
 
 

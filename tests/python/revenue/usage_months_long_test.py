@@ -60,7 +60,7 @@ def test_the_newest_revision_of_each_record_counts_once(node: Node) -> None:
             ("usage_months", "amount", live),
             ("contract_mart", "usage_usd", past),
         ]:
-            found = node.sql(f"SELECT agreement_id, month, sum({column}) FROM {mart} GROUP BY 1, 2")
-            assert {(a, month): total for a, month, total in found if total} == by_month(expected)
+            rows = node.sql(f"SELECT agreement_id, month, sum({column}) FROM {mart} GROUP BY 1, 2")
+            assert {(a, month): total for a, month, total in rows if total} == by_month(expected)
         [(stored,)] = node.sql("SELECT count(*) FROM silver.daily_usage")
         assert node.sql("SELECT count(*) FROM usage_copies") == [(stored - len(newest),)]

@@ -112,7 +112,7 @@ def test_a_transaction_is_found_by_its_id(cluster: BalancedCluster, front: Node)
         b.act("EndSavepoint", f1=savepoint, f2=ROLLBACK)
         c.act("EndSavepoint", f1=savepoint, f2=RELEASE)
         info = b.info("CommandStatementQuery", f1="SELECT max(id) AS id FROM log", f2=transaction)
-        assert [each.fetch(info).to_pylist() for each in (a, b, c)] == [[{"id": key}]] * 3
+        assert [client.fetch(info).to_pylist() for client in (a, b, c)] == [[{"id": key}]] * 3
         assert key not in keys(front, "log")
         b.end(transaction, COMMIT)
     assert keys(front, "log") == [0, 1]
@@ -142,19 +142,19 @@ def test_large_results_and_bound_values_are_found(front: Node) -> None:
 def test_an_ingestion_joins_only_its_own_transaction(front: Node, cookies: bool) -> None:
     table = f"loaded_{cookies}".lower()
     with (
-        adbc(front, front.token, autocommit=False, cookies=cookies) as own,
+        adbc(front, front.token, autocommit=False, cookies=cookies) as writer,
         adbc(front, front.token, cookies=cookies) as other,
     ):
         rows(other, f"CREATE TABLE {table} (id bigint)")
         for key in 1, 2, 3:
-            append(own, table, key)
+            append(writer, table, key)
             append(other, table, -key)
-        assert value(own, f"SELECT count(*) FROM {table}") == 6
-        own.rollback()
+        assert value(writer, f"SELECT count(*) FROM {table}") == 6
+        writer.rollback()
         assert keys(front, table) == [-3, -2, -1]
         for _ in range(3):
-            append(own, table, *range(150_000))
-        own.commit()
+            append(writer, table, *range(150_000))
+        writer.commit()
         assert value(other, f"SELECT count(*) FROM {table}") == 450_003
 
 
@@ -206,20 +206,20 @@ def test_a_query_is_cancelled_anywhere(cluster: BalancedCluster, front: Node, ac
 
 
 def test_a_cancel_request_needs_only_the_key(cluster: BalancedCluster, front: Node) -> None:
-    with psycopg.connect(**front.postgres(), autocommit=True) as own, ThreadPoolExecutor(1) as pool:
+    with psycopg.connect(**front.postgres(), autocommit=True) as connection, ThreadPoolExecutor(1) as pool:
         # Each request is a new connection, so they reach all nodes.
         for _ in cluster.nodes:
-            running = pool.submit(own.execute, ENDLESS)
+            running = pool.submit(connection.execute, ENDLESS)
             wait_for_query(front)
-            own.cancel_safe(timeout=60)
+            connection.cancel_safe(timeout=60)
             with pytest.raises(psycopg.errors.QueryCanceled):
                 running.result(timeout=60)
-        sleeping = pool.submit(own.execute, "SELECT pg_sleep(2) FROM generate_series(1, 1)")
+        sleeping = pool.submit(connection.execute, "SELECT pg_sleep(2) FROM generate_series(1, 1)")
         wait_for_query(front)
         for node in cluster.nodes:
             host, port = node.addresses()["postgres"].split(":")
             with socket.create_connection((host, int(port))) as request:
-                request.sendall(struct.pack("!4i", 16, 80877102, own.info.backend_pid, 0))
+                request.sendall(struct.pack("!4i", 16, 80877102, connection.info.backend_pid, 0))
                 assert request.recv(1) == b""
         sleeping.result(timeout=60)
 

@@ -63,7 +63,7 @@ def restart(cluster: Cluster, node: Node, forced: Session) -> None:
 
 
 def differences(local: Session, forced: Session, queries: list[tuple[str, bool]]) -> list[str]:
-    found = []
+    mismatches = []
     for sql, is_ordered in queries:
         try:
             want = local.rows(sql)
@@ -71,10 +71,10 @@ def differences(local: Session, forced: Session, queries: list[tuple[str, bool]]
             continue
         try:
             if not same_rows(got := forced.rows(sql), want, is_ordered):
-                found.append(f"{sql}\n  three nodes: {got!s:.300}\n  one node: {want!s:.300}")
+                mismatches.append(f"{sql}\n  three nodes: {got!s:.300}\n  one node: {want!s:.300}")
         except FAILURES as error:
-            found.append(f"{sql}\n  {error}")
-    return found
+            mismatches.append(f"{sql}\n  {error}")
+    return mismatches
 
 
 def test_generated_queries(cluster: Cluster, local: Session, forced: Session) -> None:
@@ -82,8 +82,8 @@ def test_generated_queries(cluster: Cluster, local: Session, forced: Session) ->
     queries = [generated(46, number) for number in range(1_200)]
     before = attempts(cluster, "started")
     with on_every_node(cluster):
-        found = differences(local, forced, [(str(sql), ordered) for sql, ordered in queries])
-        assert not found, "\n".join(found)
+        mismatches = differences(local, forced, [(str(sql), ordered) for sql, ordered in queries])
+        assert not mismatches, "\n".join(mismatches)
     assert attempts(cluster, "started") - before >= 1_000
 
 
@@ -91,8 +91,8 @@ def test_difficult_constructs(cluster: Cluster, local: Session, forced: Session)
     queries = [query for forms in (*CONSTRUCTS.values(), STORAGE) for query in instances(forms)]
     before = attempts(cluster, "started")
     with on_every_node(cluster):
-        found = differences(local, forced, queries)
-        assert not found, "\n".join(found)
+        mismatches = differences(local, forced, queries)
+        assert not mismatches, "\n".join(mismatches)
     assert attempts(cluster, "started") - before >= len(queries) / 2
 
 

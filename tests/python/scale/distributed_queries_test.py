@@ -103,5 +103,5 @@ def test_workers_read_a_renamed_column(cluster: Cluster, forced: Session) -> Non
     node.cli("load", str(path), "--key", "id", token=cluster.token)
     node.cli("table", "rename-column", "renamed", "n", "kind", "--yes", token=cluster.token)
     with on_every_node(cluster):
-        found = forced.rows("SELECT kind, count(*) FROM renamed WHERE kind > 0 GROUP BY 1")
-    assert dict(found) == {1: 100, 2: 100}
+        rows = forced.rows("SELECT kind, count(*) FROM renamed WHERE kind > 0 GROUP BY 1")
+    assert dict(rows) == {1: 100, 2: 100}

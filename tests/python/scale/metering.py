@@ -46,9 +46,9 @@ class Metering:
 
     def check(self, columns: str = "id, units") -> None:
         expected = duckdb.execute(f"SELECT {columns} FROM ({self.query})").fetchall()
-        found = self.node.sql(f"SELECT {columns} FROM {TABLE}")
-        assert len(found) == len(expected)
-        assert not set(found) ^ set(expected)
+        rows = self.node.sql(f"SELECT {columns} FROM {TABLE}")
+        assert len(rows) == len(expected)
+        assert not set(rows) ^ set(expected)
 
     def add_site_column(self) -> None:
         field = "      - {name: site, type: int64, from: $.site}\n"

@@ -23,8 +23,8 @@ def three_nodes(folder: Path) -> Iterator[Cluster]:
         for node in cluster.nodes:
             issue = ["issue", certs, "--node", str(node.id), "--address", node.host]
             subprocess.run([*command, *issue], check=True, capture_output=True)
-            own = certs / f"node-{node.id}"
-            node.settings += [f"cluster.cert={own}.pem", f"cluster.key={own}.key"]
+            stem = certs / f"node-{node.id}"
+            node.settings += [f"cluster.cert={stem}.pem", f"cluster.key={stem}.key"]
         yield cluster.start()
 
 

@@ -31,9 +31,9 @@ def splits(cluster: Cluster, stage: str) -> Counter[str]:
     counts: Counter[str] = Counter()
     for node in filter(Node.alive, cluster.nodes):
         for labels, count in cluster.metrics(node, "splits_total").items():
-            found = dict(re.findall(r'(\w+)="([^"]*)"', labels))
-            if found["stage"] == stage:
-                counts[found["outcome"]] += int(count)
+            label_values = dict(re.findall(r'(\w+)="([^"]*)"', labels))
+            if label_values["stage"] == stage:
+                counts[label_values["outcome"]] += int(count)
     return counts
 
 

@@ -35,8 +35,8 @@ def test_the_required_metrics_equal_duckdb(node: Node, tenant_id: str, metric: s
     db, (formula, dimension) = database(tenant_id), EXPECTED[metric]
     for by in [*subsets(["tenant_id", "partner_solution_id", dimension]), ("solution",)]:
         expected = db.sql(f"SELECT {', '.join([*by, formula])} FROM {ROWS} GROUP BY ALL").fetchall()
-        found = node.sql(measure("opportunities", [metric], by))
-        assert sorted(found, key=str) == sorted(expected, key=str), by
+        rows = node.sql(measure("opportunities", [metric], by))
+        assert sorted(rows, key=str) == sorted(expected, key=str), by
 
 
 def test_a_pack_replaces_metrics_until_it_stops_defining_them(node: Node, tmp_path: Path) -> None:

@@ -95,13 +95,13 @@ def compile_queries(model: str, metrics: list[str], groupings: list[list[str]]) 
 
 
 def cells(rows: Sequence[tuple[Any, ...]], metrics: list[str]) -> Cells:
-    found = {}
+    by_key = {}
     for row in rows:
         group = [f"{v:%F}" if isinstance(v, date) else v for v in row[: -len(metrics)]]
         for metric, value in zip(metrics, row[-len(metrics) :], strict=True):
-            found[metric, *group] = value
-    assert len(found) == len(rows) * len(metrics), "a group appears twice"
-    return found
+            by_key[metric, *group] = value
+    assert len(by_key) == len(rows) * len(metrics), "a group appears twice"
+    return by_key
 
 
 def last_step(start: str, grain: str, step: str) -> str:
@@ -156,13 +156,13 @@ def test_metrics_equal_metricflow(
         end = "2026-01-04" if "week" in by else "2025-12-31"
         days = f"generate_series(DATE '2024-01-01', DATE '{end}', INTERVAL 1 DAY)"
         db.execute(f"CREATE OR REPLACE TABLE spine AS SELECT unnest({days})::DATE AS ds")
-        theirs = cells(db.sql(sql).fetchall(), metrics)
+        expected = cells(db.sql(sql).fetchall(), metrics)
         if names.startswith(("trailing", "ytd")) and by[0] != grains[0]:
             steps = cells(db.sql(statements[grains[0], *by[1:]]).fetchall(), metrics)
-            theirs = without_stale(theirs, steps, by[0], grains[0])
-        ours = cells(node.sql(sample.measure(model, metrics, by)), metrics)
-        assert any(theirs.values()), by
-        pairs = [(key, ours.get(key), theirs.get(key)) for key in ours | theirs]
+            expected = without_stale(expected, steps, by[0], grains[0])
+        actual = cells(node.sql(sample.measure(model, metrics, by)), metrics)
+        assert any(expected.values()), by
+        pairs = [(key, actual.get(key), expected.get(key)) for key in actual | expected]
         if wrong := [(key, a, b) for key, a, b in pairs if not agree(key[0], a, b)]:
             differences.append(f"{by}: {len(wrong)} of {len(pairs)} cells, such as {wrong[0]}")
     assert not differences, "\n".join(differences)

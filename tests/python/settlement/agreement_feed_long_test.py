@@ -271,8 +271,8 @@ def seller(node: Node) -> Seller:
 
 def monthly(seller: Seller, column: str, customer: str) -> list[Any]:
     query = f"SELECT month, sum({column}) FROM contract_mart WHERE customer_name = '{customer}'"
-    found = dict(seller.sql(f"{query} GROUP BY 1"))
-    return [found.get(month(number), 0) for number in range(1, 7)]
+    by_month = dict(seller.sql(f"{query} GROUP BY 1"))
+    return [by_month.get(month(number), 0) for number in range(1, 7)]
 
 
 @pytest.mark.parametrize(

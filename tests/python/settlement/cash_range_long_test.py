@@ -70,17 +70,17 @@ def test_the_product_equals_the_model_and_scores_itself(tmp_path: Path) -> None:
         seller = with_outlook(node)
         customers.deals(today).deliver(seller)
         seller.cli("mart", "rebuild", "cash_range")
-        found = {first: amounts for first, *amounts in seller.sql(RANGE)}
+        ranges = {first: amounts for first, *amounts in seller.sql(RANGE)}
         model = Forecast(customers, today)
         for number in range(4, 10):
-            assert found[month(number)] == pytest.approx(model.cumulative(number), rel=0.002)
+            assert ranges[month(number)] == pytest.approx(model.cumulative(number), rel=0.002)
 
         node.stop(60)
         start_on(node, later)
         node.accept_clock()
         customers.deals(later).deliver(seller)
         seller.cli("mart", "rebuild", "forecast_errors")
-        low, expected, high = found[month(6)]
+        low, expected, high = ranges[month(6)]
         actual = float(customers.paid(today, month(6, 30)))
         assert seller.sql(
             "SELECT MEASURE(cumulative_cash_error)::double, MEASURE(cash_range_hits)::double "

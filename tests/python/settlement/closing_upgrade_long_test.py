@@ -42,8 +42,8 @@ def settle(seller: Seller) -> None:
 
 def is_checked_since(console: Client, instant: datetime) -> bool:
     page = console.get(f"/close?month={MONTH}").text
-    found = re.search(r'Last compared with the current figures <time datetime="([^"]+)"', page)
-    return bool(found and datetime.fromisoformat(found[1]) >= instant.replace(microsecond=0))
+    match = re.search(r'Last compared with the current figures <time datetime="([^"]+)"', page)
+    return bool(match and datetime.fromisoformat(match[1]) >= instant.replace(microsecond=0))
 
 
 def test_the_update_keeps_closed_figures_and_names_itself_as_a_cause(

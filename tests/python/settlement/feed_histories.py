@@ -132,15 +132,15 @@ class History:
         cents: Counter[tuple[str, str]] = Counter()
         # What credit memos offset, oldest first, on each side of an agreement.
         sides: Counter[tuple[str, bool]] = Counter()
-        for own in self.balances:
-            sides[own.agreement, own.uncollected < 0] += own.uncollected
-        for own in sorted(self.balances, key=lambda balance: balance.due):
-            other = own.agreement, own.uncollected > 0
-            offset = min(abs(own.uncollected), abs(sides[other]))
-            offset *= -1 if own.uncollected > 0 else 1
+        for entry in self.balances:
+            sides[entry.agreement, entry.uncollected < 0] += entry.uncollected
+        for entry in sorted(self.balances, key=lambda balance: balance.due):
+            other = entry.agreement, entry.uncollected > 0
+            offset = min(abs(entry.uncollected), abs(sides[other]))
+            offset *= -1 if entry.uncollected > 0 else 1
             sides[other] -= offset
-            age = own.age if own.uncollected + offset else "collected"
-            cents[own.currency, age] += own.outstanding + offset
+            age = entry.age if entry.uncollected + offset else "collected"
+            cents[entry.currency, age] += entry.outstanding + offset
         return cents
 
     def happens(self, percent: int) -> bool:

@@ -60,10 +60,10 @@ def test_the_accounts_equal_the_history(seller: Seller) -> None:
         expected["bank", currency] += cents
     sales = "'revenue', 'credits', 'bad_debts', 'deferred_revenue', 'unbilled_revenue'"
     account = f"CASE WHEN account IN ({sales}) THEN 'sales' ELSE account END"
-    found = seller.cents(
+    actual = seller.cents(
         f"SELECT {account}, currency, sum(amount_local) FROM journal GROUP BY 1, 2"
     )
-    assert found == nonzero(expected)
+    assert actual == nonzero(expected)
 
 
 def test_ageing_equals_the_history_at_todays_rates(seller: Seller) -> None:

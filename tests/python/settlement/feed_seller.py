@@ -88,11 +88,11 @@ class Seller:
 
     def check(self, history: History) -> None:
         sums = ", ".join(f"sum({name}) * 100" for name in AMOUNTS)
-        found = self.sql(
+        rows = self.sql(
             f"SELECT customer_name, product, reseller, currency, {sums} "
             "FROM settlement_mart GROUP BY 1, 2, 3, 4"
         )
-        assert {row[:4]: nonzero(dict(zip(AMOUNTS, row[4:], strict=True))) for row in found} == {
+        assert {row[:4]: nonzero(dict(zip(AMOUNTS, row[4:], strict=True))) for row in rows} == {
             group: nonzero(totals) for group, totals in history.totals.items()
         }
         for query, expected in {

@@ -75,17 +75,17 @@ def test_the_score_separates_new_sales(year: Year) -> None:
     expected = {}
     for made_on, forecast in year.forecasts.items():
         for target in (first for first in map(month, range(1, 9)) if first > made_on):
-            known = year.customers.paid(target, sold_before=made_on)
-            new = year.customers.paid(target) - known
-            expected[made_on, target] = (known, new, forecast[target] - known)
-    found = year.seller.sql(
+            from_existing = year.customers.paid(target, sold_before=made_on)
+            new = year.customers.paid(target) - from_existing
+            expected[made_on, target] = (from_existing, new, forecast[target] - from_existing)
+    rows = year.seller.sql(
         "SELECT made_on, target_month, actual - new_sales, new_sales, known_error "
         "FROM forecast_errors WHERE flow = 'payout'"
     )
-    assert {row[:2]: row[2:] for row in found} == expected
-    known, new, missed = (sum(map(abs, column)) for column in zip(*expected.values(), strict=True))
+    assert {row[:2]: row[2:] for row in rows} == expected
+    from_existing, new, missed = (sum(map(abs, column)) for column in zip(*expected.values(), strict=True))
     score = "SELECT MEASURE(known_payout_error)::double, MEASURE(new_payout_share)::double"
     assert new > 0
     assert year.seller.sql(f"{score} FROM metrics.forecast_accuracy") == [
-        pytest.approx((float(missed / known), float(new / (known + new))))
+        pytest.approx((float(missed / from_existing), float(new / (from_existing + new))))
     ]

@@ -205,5 +205,5 @@ def test_a_generated_history_in_two_deliveries(node: Node) -> None:
     seller.build()
     seller.check(history)
     taxes = "SELECT jurisdiction, currency, MEASURE(invoiced_tax) FROM metrics.{} GROUP BY 1, 2"
-    found = seller.cents(taxes.format("taxes")) | seller.cents(taxes.format("taxes__unconverted"))
-    assert found == nonzero(history.tax)
+    actual = seller.cents(taxes.format("taxes")) | seller.cents(taxes.format("taxes__unconverted"))
+    assert actual == nonzero(history.tax)

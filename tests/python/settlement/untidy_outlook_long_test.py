@@ -121,8 +121,8 @@ def seller(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Seller]:
 )
 def test_expected_billings(seller: Seller, customer: str, june_to_october: list[int]) -> None:
     query = "SELECT month, MEASURE(expected_billings) FROM metrics.forecast"
-    found = dict(seller.sql(f"{query} WHERE customer_name = '{customer}' GROUP BY 1"))
-    assert [found.get(month(n)) or 0 for n in range(6, 11)] == june_to_october
+    by_month = dict(seller.sql(f"{query} WHERE customer_name = '{customer}' GROUP BY 1"))
+    assert [by_month.get(month(n)) or 0 for n in range(6, 11)] == june_to_october
 
 
 @pytest.mark.parametrize(

@@ -80,13 +80,13 @@ def sides(node: Node) -> Iterator[Sides]:
 def pair(node: Node, sides: Sides) -> Iterator[list[psycopg.Connection]]:
     """Connections to PostgreSQL and to the listener, on which `item` has the same columns."""
     with (
-        psycopg.connect(sides.postgres.info.dsn, autocommit=True) as theirs,
-        psycopg.connect(**node.postgres(), autocommit=True) as ours,
+        psycopg.connect(sides.postgres.info.dsn, autocommit=True) as postgres,
+        psycopg.connect(**node.postgres(), autocommit=True) as lakewright,
     ):
-        theirs.execute(f"CREATE TABLE item AS SELECT {', '.join(COLUMNS)} FROM parts.item")
-        theirs.execute("ALTER TABLE item ADD PRIMARY KEY (id)")
-        yield [theirs, ours]
-        theirs.execute("DROP TABLE item")
+        postgres.execute(f"CREATE TABLE item AS SELECT {', '.join(COLUMNS)} FROM parts.item")
+        postgres.execute("ALTER TABLE item ADD PRIMARY KEY (id)")
+        yield [postgres, lakewright]
+        postgres.execute("DROP TABLE item")
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from .slices_test import BOTH, amounts, costs
 
 
 def held(node: Server) -> list[str]:
-    return [own["summary"] for own in node.json("resolve", "items")]
+    return [entry["summary"] for entry in node.json("resolve", "items")]
 
 
 def versions(node: Server, *tables: str) -> set[int]:
@@ -95,8 +95,8 @@ def records(*amounts: int) -> str:
 @pytest.mark.parametrize("text", [records(7, 8)[:-9], "<html>502</html>", "Too Many Requests"])
 def test_an_export_with_a_damaged_page_replaces_nothing(node: Server, text: str) -> None:
     table = sliced(node, "watch", "table", {"2026-02-01/1.json": records(1, 2)})
-    said = table.watch({"2026-02-02/1.json": records(3), "2026-02-02/2.json": text}, may_fail=True)
-    assert "2026-02-02/" in said and amounts(table) == [1, 2]
+    output = table.watch({"2026-02-02/1.json": records(3), "2026-02-02/2.json": text}, may_fail=True)
+    assert "2026-02-02/" in output and amounts(table) == [1, 2]
 
 
 def test_an_export_that_is_deleted_file_by_file_keeps_its_rows(node: Server) -> None:

@@ -76,8 +76,8 @@ def test_slices_equal_their_model(loader: Loader, is_keyed: bool, prefix: str) -
         text = " / ".join(["id,month,amount", *overwritten, *lines])
         loader.load(f"spend_2026-02-{day:02}.csv", text, *flags)
         for month in {month for month, _ in rows}:
-            own = (day, [amount for other, amount in rows if other == month])
-            model[month] = max(model.get(month, own), own)
+            delivered = (day, [amount for other, amount in rows if other == month])
+            model[month] = max(model.get(month, delivered), delivered)
         expected = sorted(amount for _, kept in model.values() for amount in kept)
         assert loader.values("items", "amount") == expected, day
     node.cli("table", "verify", "items", "--from-bronze")
@@ -135,7 +135,7 @@ def test_only_the_elements_of_a_file_are_rebuilt(loader: Loader, key: str) -> No
     for version in range(2, 8):
         sizes = [rng.randrange(4) for _ in range(rng.randint(1, 4))]
         deliver(rng.choice(["north", "west"]), version, sizes)
-        assert loader.values("orders_lines") == sorted(n for own in model.values() for n in own)
+        assert loader.values("orders_lines") == sorted(n for amounts in model.values() for n in amounts)
         node.cli("table", "verify", "orders_lines", "--from-bronze")
     rebuilds = [line for line in node.logged().splitlines() if "table rebuilt" in line]
     assert all("partial=true" in line for line in rebuilds[-10:]), rebuilds

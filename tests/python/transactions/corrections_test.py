@@ -23,8 +23,8 @@ class Tips:
         return self.loader.load("tips.csv", lines, "--name", self.name, *flags)["run"]
 
     def letters(self) -> list[str]:
-        found = self.node.json("deadletter", "list", "--open", "--entity", self.name)
-        return sorted((letter["address"] for letter in found), key=lambda a: int(a.split("/")[1]))
+        listed = self.node.json("deadletter", "list", "--open", "--entity", self.name)
+        return sorted((letter["address"] for letter in listed), key=lambda a: int(a.split("/")[1]))
 
     def correct(self, value: str = "75", letter: int = -1) -> str:
         return self.node.correct(self.name, self.letters()[letter], ["c", value])

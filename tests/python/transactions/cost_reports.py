@@ -60,9 +60,9 @@ class Report:
             partition = "billing_period" if is_focus else "BILLING_PERIOD"
             period = f"{partition}=2026-{month:02}"
             stamp = f"2026-10-{1 + hour // 24:02}T{hour % 24:02}:00:00.000Z"
-            own = f"{period}/{stamp}-{run}" if is_new else period
-            data = f"billing/costs/data/{own}"
-            places = [f"billing/costs/metadata/{folder}" for folder in (own, period)]
+            run_folder = f"{period}/{stamp}-{run}" if is_new else period
+            data = f"billing/costs/data/{run_folder}"
+            places = [f"billing/costs/metadata/{folder}" for folder in (run_folder, period)]
         files = {}
         for number, amounts in enumerate(parts, 1):
             if is_focus:

@@ -158,20 +158,20 @@ def test_changes_through_every_node_survive_the_loss_of_all(tmp_path: Path) -> N
     cluster = Cluster(tmp_path)
     try:
         cluster.start()
-        admin, one = cluster.admin(), cluster.nodes[0]
+        admin, first = cluster.admin(), cluster.nodes[0]
         for number, node in enumerate(cluster.nodes):
             node.cli("tenant", "create", f"early-{number}", token=admin)
             node.cli("backup", "verify", token=admin)
-        one.stop()
+        first.stop()
         for number, node in enumerate(cluster.nodes[1:]):
             node.cli("tenant", "create", f"late-{number}", token=admin)
         tenants = node.json("tenant", "list", token=admin)
         for node in cluster.nodes:
             node.kill()
         for name in ("catalog", "raft"):
-            shutil.rmtree(one.data / name)
-        subprocess.run([one.binary, "backup", "restore", "--yes", *one.configured()], check=True)
-        one.start()
-        assert one.json("tenant", "list", token=admin) == tenants
+            shutil.rmtree(first.data / name)
+        subprocess.run([first.binary, "backup", "restore", "--yes", *first.configured()], check=True)
+        first.start()
+        assert first.json("tenant", "list", token=admin) == tenants
     finally:
         cluster.close()

@@ -41,8 +41,8 @@ class Reported(Lifetime):
         self.months[month] = [amount for part in parts for amount in part]
 
     def check(self) -> None:
-        found = [amount for (amount,) in self.node.sql(f"SELECT amount FROM {self.name}")]
-        assert sorted(found) == sorted(itertools.chain(*self.months.values()))
+        amounts = [amount for (amount,) in self.node.sql(f"SELECT amount FROM {self.name}")]
+        assert sorted(amounts) == sorted(itertools.chain(*self.months.values()))
 
     def step_change(self) -> None:
         self.publish()

@@ -95,8 +95,8 @@ def test_verify_finds_wrong_sizes_and_contents(stopped: Server) -> None:
         damage(stopped.lake / key)
     for path in stopped.lake.glob("_lakewright/archive/*"):
         flip(path)
-    found = stopped.error("backup", "verify", token=stopped.admin)
-    assert all(f"{key} is damaged" in found for (key,) in files) and "/archive/" in found
+    message = stopped.error("backup", "verify", token=stopped.admin)
+    assert all(f"{key} is damaged" in message for (key,) in files) and "/archive/" in message
 
 
 def test_a_hold_and_a_mode_survive_without_their_commands(tmp_path: Path) -> None:

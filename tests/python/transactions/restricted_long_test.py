@@ -86,7 +86,7 @@ def test_the_tables_of_one_stream_keep_their_limits(node: Server) -> None:
     home = Doors(node).home
 
     def pin(pack: str, *entities: tuple[str, str, str]) -> None:
-        text = f"pack: {pack}\nentities:" + "".join(ENTITY.format(*own) for own in entities)
+        text = f"pack: {pack}\nentities:" + "".join(ENTITY.format(*entity) for entity in entities)
         write(home / pack, {"entities.yaml": text})
         node.cli("pack", "load", str(home / pack), "--pin")
 

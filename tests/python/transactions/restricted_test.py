@@ -20,9 +20,9 @@ def test_no_operation_widens_access(seed: int, tmp_path: Path) -> None:
     rng = random.Random(seed)
     with Server(tmp_path) as node:
         table = Restricted(node, rng)
-        own = [name for name in vars(Restricted) if name.startswith("step_")]
+        steps = [name for name in vars(Restricted) if name.startswith("step_")]
         events = ["step_restore", "step_retention", "step_wrong_clock", "step_sql_transaction"]
-        for step in rng.choices(own + events, k=STEPS) or rng.sample(own, len(own)):
+        for step in rng.choices(steps + events, k=STEPS) or rng.sample(steps, len(steps)):
             print(step)
             getattr(table, step)()
             table.check()

@@ -41,11 +41,11 @@ def test_a_focus_export_has_the_total_of_its_listed_files(
     ]:
         files, _ = report.publish(month, parts, invoice)
         current[month] = [str(report.root / key.removeprefix("billing/")) for key in files]
-        said = deliver(table, door, report)
+        output = deliver(table, door, report)
         listed = [path for paths in current.values() for path in paths]
         query = "SELECT count(*), sum(BilledCost) FROM read_parquet(?)"
         expected = duckdb.execute(query, [listed]).fetchall()
-        assert node.sql("SELECT count(*), sum(billed_cost) FROM items") == expected, said
+        assert node.sql("SELECT count(*), sum(billed_cost) FROM items") == expected, output
 
 
 @pytest.mark.parametrize(("door", "layout"), [("load", "cur-new"), ("watch", "export-overwrite")])
@@ -56,8 +56,8 @@ def test_a_period_without_records_has_no_rows(node: Server, door: str, layout: s
     report.publish(3, [[2], [3]])
     deliver(table, door, report)
     report.publish(3, [[]])
-    said = deliver(table, door, report)
-    assert amounts(table) == [1], said
+    output = deliver(table, door, report)
+    assert amounts(table) == [1], output
     emptied = node.json("undo", "items", "--list")[0]["id"]
     deliver(table, door, report)
     node.cli("undo", "items", "--yes")
@@ -145,8 +145,8 @@ def test_the_files_of_a_folder_that_are_loaded_singly_do_not_replace_each_other(
 @BOTH
 def test_an_export_without_the_column_of_its_slice_is_stopped(node: Server, door: str) -> None:
     table = sliced(node, door, "column:day", {"a_2026-02-01.csv": costs("1:1")})
-    said = table.send(door, {"a_2026-02-02.csv": costs("1:2").replace("day", "date")})
-    assert "no value of day" in said and amounts(table) == [1]
+    output = table.send(door, {"a_2026-02-02.csv": costs("1:2").replace("day", "date")})
+    assert "no value of day" in output and amounts(table) == [1]
 
 
 @BOTH

@@ -131,4 +131,4 @@ def test_the_pack_follows_only_the_related_files_of_a_batch(node: Server) -> Non
     table.send("watch", {"a.json": '{"amount": 1}\n{"amount": 2}\n'})
     table.watch({"b.json": '{"status": 429}\n', "c.json": '{"amount": 3, "unit": "kg"}\n'})
     assert table.rows() == [(1, None), (2, None), (3, "kg")]
-    assert [held["summary"] for held in node.json("resolve", "items")] == ["b.json"]
+    assert [entry["summary"] for entry in node.json("resolve", "items")] == ["b.json"]

@@ -73,8 +73,8 @@ def test_column_changes_read_no_bronze_and_rewrite_no_row(loader: Loader, node: 
     path, ((total,),) = published["silver.wide"], node.sql("SELECT sum(units) FROM wide")
     outside = StaticTable.from_metadata(path).scan().to_arrow()
     assert sum(outside["units"].to_pylist()) == total and "note" not in outside.column_names
-    found = shared_duckdb().sql(f"SELECT sum(units) FROM iceberg_scan('{path}')").fetchall()
-    assert found == [(total,)]
+    rows = shared_duckdb().sql(f"SELECT sum(units) FROM iceberg_scan('{path}')").fetchall()
+    assert rows == [(total,)]
 
 
 def test_a_reused_name_does_not_read_the_former_column(loader: Loader, node: Server) -> None:

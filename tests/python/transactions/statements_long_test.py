@@ -59,10 +59,10 @@ def published(node: Server, columns: list[str]) -> Counter[tuple[object, ...]]:
 def test_a_sql_table_equals_its_model(seed: int, tmp_path: Path) -> None:
     rng = random.Random(seed)
     with Server(tmp_path) as node, postgres() as connect, connect() as server:
-        ours = Tenant(node)
+        tenant = Tenant(node)
         model = Database({"host": server.info.host, "port": server.info.port, "user": "postgres"})
         node.back_up()
-        for side in (ours, model):
+        for side in (tenant, model):
             side.sql("CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1)")
             side.sql("CREATE TABLE log (id int GENERATED ALWAYS AS IDENTITY, rows int8)")
             side.sql("CREATE TABLE child (id int)")
@@ -78,16 +78,16 @@ def test_a_sql_table_equals_its_model(seed: int, tmp_path: Path) -> None:
             if event == "crash":
                 node.kill()
                 node.start(crash_at="sql.tables.built")
-                ours.error("BEGIN", *script, "INSERT INTO t (id) VALUES (0)", "COMMIT")
+                tenant.error("BEGIN", *script, "INSERT INTO t (id) VALUES (0)", "COMMIT")
                 model.sql("BEGIN", *script, "ROLLBACK")
                 wait_until("the crash", lambda: not node.alive())
                 node.start()
             block = ["BEGIN", *script, "ROLLBACK" if event == "rollback" else "COMMIT"]
             model.sql(*block)
             if rng.random() < 0.5:
-                ours.sql(*block)
+                tenant.sql(*block)
             else:
-                with clients.connect(node, ours.token) as flight:
+                with clients.connect(node, tenant.token) as flight:
                     for sql in clients.statements("; ".join(block)):
                         clients.rows(flight, sql)
             if event == "restore":
@@ -101,12 +101,12 @@ def test_a_sql_table_equals_its_model(seed: int, tmp_path: Path) -> None:
                 with connect_adbc(node, target=None) as client:
                     client.send("t", {"id": range(first, first + 10)}, "append")
             elif event == "undelete":
-                ours.sql("DROP TABLE t CASCADE")
+                tenant.sql("DROP TABLE t CASCADE")
                 node.cli("table", "undelete", "gold.t")
-                ours.sql(LINK)
+                tenant.sql(LINK)
             columns, rows = model.content("t")
-            assert ours.content("t") == (columns, rows)
+            assert tenant.content("t") == (columns, rows)
             for other in ("log", "child"):
-                assert ours.content(other) == model.content(other)
+                assert tenant.content(other) == model.content(other)
             assert published(node, columns) == rows
         node.cli("backup", "verify", token=node.admin)

@@ -25,7 +25,7 @@ def office(node: Server) -> Office:
 
 def test_a_replacement_that_omits_a_masked_column_has_its_new_ones_masked(office: Office) -> None:
     def replace(**columns: object) -> list[tuple[Any, ...]]:
-        with office.node.connect() as own, own.cursor() as cursor:
+        with office.node.connect() as connection, connection.cursor() as cursor:
             cursor.adbc_ingest("sent", pa.Table.from_pylist([columns]), "replace")
         return office.reads("sent")
 
@@ -64,13 +64,13 @@ def test_a_moved_table_gains_no_default_privileges(office: Office) -> None:
 
 def test_definitions_can_exceed_the_size_of_a_pack(tmp_path: Path) -> None:
     with Server(tmp_path) as node:
-        ours, columns = Tenant(node), [f"c{n}" for n in range(10)]
+        tenant, columns = Tenant(node), [f"c{n}" for n in range(10)]
         for n in range(8):
             table = f"CREATE TABLE t{n} ({' text, '.join(columns)} text)"
             defaults = [f"ALTER TABLE t{n} ALTER {c} SET DEFAULT '{'x' * 50_000}'" for c in columns]
-            ours.sql("BEGIN", table, *defaults, "COMMIT")
+            tenant.sql("BEGIN", table, *defaults, "COMMIT")
         insert = f"INSERT INTO t7 SELECT {', '.join(['NULL'] * 9)}"
-        assert ours.sql(insert, "SELECT length(c9) FROM t7") == [(50_000,)]
+        assert tenant.sql(insert, "SELECT length(c9) FROM t7") == [(50_000,)]
 
 
 def test_no_row_is_visible_before_its_rules(tmp_path: Path) -> None:
@@ -150,10 +150,10 @@ def test_a_snapshot_never_shows_rows_under_the_masks_of_their_successors(tmp_pat
             )
             for reader, name in ((table, "copied"), (view, "kept")):
                 try:
-                    found = str(reader.execute(f"TABLE {name}").fetchall())
+                    answer = str(reader.execute(f"TABLE {name}").fetchall())
                 except psycopg.Error as error:
-                    found = str(error)
-                assert "try again" in found or found == "[(None,)]"
+                    answer = str(error)
+                assert "try again" in answer or answer == "[(None,)]"
 
 
 def test_foreign_keys_hold_between_the_writers_of_different_tables(tmp_path: Path) -> None:

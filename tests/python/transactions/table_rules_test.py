@@ -33,7 +33,7 @@ class Office:
     def copy(self, table: str) -> None:
         """Creates a table that has no source in Silver."""
         self.owner.sql(f"CREATE TABLE {table} (id int, mail text)")
-        with self.owner.connect() as own, own.cursor().copy(f"COPY {table} FROM STDIN") as copy:
+        with self.owner.connect() as connection, connection.cursor().copy(f"COPY {table} FROM STDIN") as copy:
             copy.write_row((1, MAIL))
 
     def reads(self, relation: str) -> list[tuple[Any, ...]]:
@@ -41,12 +41,12 @@ class Office:
 
     def pinned_views(self) -> dict[str, Any]:
         packs = self.node.json("pack", "list")
-        (own,) = (pack for pack in packs if pack["name"] == "views" and pack["pinned_by"])
-        return own
+        (views_pack,) = (pack for pack in packs if pack["name"] == "views" and pack["pinned_by"])
+        return views_pack
 
     def stored_views(self) -> set[str]:
         """Returns the relations in the pinned pack of views."""
-        files = {own["path"]: own["content"] for own in self.node.json("pack", "show", "views")}
+        files = {file["path"]: file["content"] for file in self.node.json("pack", "show", "views")}
         return set(json.loads(files["views.json"]))
 
 

@@ -22,10 +22,10 @@ Lake = tuple[Node, dict[str, str]]
 @pytest.fixture(scope="module")
 def lake(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lake]:
     archive = COMPAT / "1.1" / "early_ingestion.tar.xz"
-    node, made = opened(archive, tmp_path_factory.mktemp("early"), "stopped")
+    node, manifest = opened(archive, tmp_path_factory.mktemp("early"), "stopped")
     install_tap(node)
     with node:
-        yield node, made["tokens"]
+        yield node, manifest["tokens"]
 
 
 @pytest.fixture

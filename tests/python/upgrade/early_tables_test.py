@@ -29,17 +29,17 @@ def lake(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Lake]:
     archive = COMPAT / "1.1" / "early_tables.tar.xz"
-    node, made = opened(archive, tmp_path_factory.mktemp("early"), "stopped")
+    node, manifest = opened(archive, tmp_path_factory.mktemp("early"), "stopped")
     if request.param == "restored":
         restore(node)
     with node:
-        node.token = made["tokens"]["owner"]
-        viewer = Database(node.postgres(made["tokens"]["viewer"]))
+        node.token = manifest["tokens"]["owner"]
+        viewer = Database(node.postgres(manifest["tokens"]["viewer"]))
         yield Lake(node, Database(node.postgres()), viewer)
 
 
 def test_tables_leave_the_pack_of_views(lake: Lake) -> None:
-    files = {own["path"]: own["content"] for own in lake.node.json("pack", "show", "views")}
+    files = {file["path"]: file["content"] for file in lake.node.json("pack", "show", "views")}
     assert set(json.loads(files["views.json"])) == {"keyed", "total"}
     assert lake.owner.sql("TABLE total") == [(2,)]
 

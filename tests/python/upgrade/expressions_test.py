@@ -35,13 +35,13 @@ class Lake(NamedTuple):
 
 @pytest.fixture(scope="module")
 def lake(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lake]:
-    node, made = opened(ARCHIVE, tmp_path_factory.mktemp("expressions"), "stopped")
+    node, manifest = opened(ARCHIVE, tmp_path_factory.mktemp("expressions"), "stopped")
     with node:
         line = "migrated the data of an earlier release"
         wait_until(
             "all tenants are migrated", lambda: node.logged().count(line) > len(TENANTS), 300
         )
-        yield Lake(node, made["tokens"], made["results"])
+        yield Lake(node, manifest["tokens"], manifest["results"])
 
 
 @pytest.mark.parametrize("slug", TENANTS)

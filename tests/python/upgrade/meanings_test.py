@@ -101,7 +101,7 @@ def test_definitions_keep_their_results(lake: Lake, slug: str) -> None:
     }
     changed = differences(node, slug, tokens)
 
-    errors = {name: found["error"] for name, found in changed.items() if isinstance(found, dict)}
+    errors = {name: answer["error"] for name, answer in changed.items() if isinstance(answer, dict)}
     errors |= {name: build.stderr for name, build in builds.items() if build.returncode}
     assert set(errors) == REFUSED[slug], errors
     assert set(changed) - set(errors) == CORRECTED[slug], changed

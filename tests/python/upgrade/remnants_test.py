@@ -18,9 +18,9 @@ from compat.remnants import ARCHIVE, NAMESAKES, PUSH_KEY
 
 @pytest.fixture(scope="module")
 def lake(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Node, str]]:
-    node, made = opened(ARCHIVE, tmp_path_factory.mktemp("remnants"), "stopped")
+    node, manifest = opened(ARCHIVE, tmp_path_factory.mktemp("remnants"), "stopped")
     with node:
-        yield node, made["token"]
+        yield node, manifest["token"]
 
 
 def test_two_users_of_one_address_are_reported(lake: tuple[Node, str]) -> None:

@@ -14,14 +14,14 @@ COMMENT_OR_STRING = re.compile(r'//[^\n]*|"((?:[^"\\]|\\.)*)"', re.DOTALL)
 
 
 def stored_strings(root: Path) -> set[str]:
-    found: set[str] = set()
+    texts: set[str] = set()
     for pattern in SOURCES:
         for path in (root / "storage/catalog/src").glob(pattern):
             code = path.read_text().partition("#[cfg(test)]\nmod tests {")[0]
             for literal in COMMENT_OR_STRING.findall(code):
                 joined = re.sub(r"\\\n\s*", "", literal)
-                found.add(re.sub(r"\{\w+", "{", joined).strip())
-    return found
+                texts.add(re.sub(r"\{\w+", "{", joined).strip())
+    return texts
 
 
 def test_released_text_is_unchanged() -> None:

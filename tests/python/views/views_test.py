@@ -49,10 +49,10 @@ def shop(node: Node) -> Shop:
 )
 def test_a_view_returns_what_its_query_returns(shop: Shop, kind: str, query: str) -> None:
     shop.sql(f"/* é */ create or replace {kind} gold.Same AS {query}\n;")
-    expected, found = shop.client().sql(query), shop.client().sql("SELECT * FROM same")
-    assert sorted(found.to_pylist(), key=str) == sorted(expected.to_pylist(), key=str)
+    expected, actual = shop.client().sql(query), shop.client().sql("SELECT * FROM same")
+    assert sorted(actual.to_pylist(), key=str) == sorted(expected.to_pylist(), key=str)
     listed = shop.client().table("CommandGetTables", f3="same", f5=1)["table_schema"][0]
-    assert pa.ipc.read_schema(listed.as_buffer()).equals(found.schema)
+    assert pa.ipc.read_schema(listed.as_buffer()).equals(actual.schema)
 
 
 @pytest.mark.parametrize(
@@ -293,8 +293,8 @@ def test_clients_list_views_models_and_days(shop: Shop) -> None:
         assert [row[3] for row in shop.sql(f"SHOW COLUMNS FROM {schema}.{name}")] == listed.names
         assert kind in shop.sql(f"SHOW TABLES FROM {schema} LIKE '{name}'")[0][3]
         oid = f"'{schema}.{name}'::regclass"
-        found = shop.sql(f"SELECT relkind, relnatts FROM pg_class WHERE oid = {oid}")
-        assert found == [(relkind, len(listed))]
+        rows = shop.sql(f"SELECT relkind, relnatts FROM pg_class WHERE oid = {oid}")
+        assert rows == [(relkind, len(listed))]
     assert b"Sum of amounts" in listed.field("total").metadata[b"ARROW:FLIGHT:SQL:REMARKS"]
     [(description,)] = shop.sql(
         "SELECT col_description(attrelid, attnum) FROM pg_attribute "

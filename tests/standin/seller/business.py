@@ -221,11 +221,11 @@ class Business:
 
     def mrr(self, day: date) -> dict[tuple[str, str], Decimal]:
         """Returns MRR by company and currency."""
-        found: dict[tuple[str, str], Decimal] = defaultdict(Decimal)
+        totals: dict[tuple[str, str], Decimal] = defaultdict(Decimal)
         for agreement in self.agreements:
             if amount := agreement.mrr(day):
-                found[agreement.company.name, agreement.currency] += amount
-        return dict(found)
+                totals[agreement.company.name, agreement.currency] += amount
+        return dict(totals)
 
     def monthly_mrr(self) -> dict[tuple[date, str, str], Decimal]:
         """Returns MRR by month, company and currency."""

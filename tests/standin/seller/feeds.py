@@ -44,7 +44,7 @@ def license_arn(agreement: Agreement) -> str:
 
 def files(business: Business) -> dict[str, str]:
     """Returns the CSV files by their paths."""
-    found = {}
+    by_path = {}
     for feed, rows in Feeds(business).rows.items():
         columns = list({name: None for row in rows for name in row})
         # The current month has a file even if nothing has happened in it.
@@ -57,8 +57,8 @@ def files(business: Business) -> dict[str, str]:
             for row in delivered:
                 values = map(row.get, columns)
                 writer.writerow(stamp(v) if isinstance(v, date) else v for v in values)
-            found[f"{feed}Feed_V1/year={month:%Y}/month={month:%m}/data.csv"] = text.getvalue()
-    return found
+            by_path[f"{feed}Feed_V1/year={month:%Y}/month={month:%m}/data.csv"] = text.getvalue()
+    return by_path
 
 
 def metering_log(business: Business) -> str:

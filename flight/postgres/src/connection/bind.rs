@@ -82,8 +82,8 @@ impl Connection<'_> {
 
     /// Returns the columns of a statement whose parameters have no values yet.
     pub(super) async fn describe(&mut self, prepared: &Prepared) -> Result<Option<Vec<Column>>> {
-        if let Some(known) = prepared.columns.get().filter(|_| prepared.parameters.is_empty()) {
-            return Ok(Some(known.clone()));
+        if let Some(described) = prepared.columns.get().filter(|_| prepared.parameters.is_empty()) {
+            return Ok(Some(described.clone()));
         }
         let written = prepared.command(&Values::default())?;
         let returns_rows = matches!(&written, Command::Write(write) if write.returns_rows());

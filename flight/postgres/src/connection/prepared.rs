@@ -161,11 +161,11 @@ impl Prepared {
     async fn guess_operands(&mut self, session: &SqlSession) -> Result<()> {
         let mut open: Vec<(usize, Type)> = Vec::new();
         let all = self.template.placeholders.iter();
-        for own in all.filter(|p| p.is_addend || p.is_augend || p.is_factor) {
-            let parameter = &self.parameters[own.index];
+        for operand in all.filter(|p| p.is_addend || p.is_augend || p.is_factor) {
+            let parameter = &self.parameters[operand.index];
             let is_open = !parameter.is_explicit && parameter.of == Type::TEXT;
-            if is_open && open.len() < MAX_GUESSES && open.iter().all(|o| o.0 != own.index) {
-                open.push((own.index, if own.is_factor { Type::FLOAT8 } else { Type::INTERVAL }));
+            if is_open && open.len() < MAX_GUESSES && open.iter().all(|o| o.0 != operand.index) {
+                open.push((operand.index, if operand.is_factor { Type::FLOAT8 } else { Type::INTERVAL }));
             }
         }
         let mut subsets: Vec<u32> = (1..1 << open.len()).collect();
@@ -210,13 +210,13 @@ impl Prepared {
             }
             other => queries.extend(other.query().cloned()),
         }
-        let mut found = Vec::new();
+        let mut inferred = Vec::new();
         for sql in &queries {
-            found.extend(session.parameters(sql).await.unwrap_or_default());
+            inferred.extend(session.parameters(sql).await.unwrap_or_default());
         }
         for placeholder in self.template.placeholders.iter_mut().filter(|p| p.peer.is_some()) {
             let name = format!("${}", placeholder.index + 1);
-            let of = found.iter().find_map(|(own, of)| of.as_ref().filter(|_| *own == name));
+            let of = inferred.iter().find_map(|(inferred_name, of)| of.as_ref().filter(|_| *inferred_name == name));
             let fits = |of: &Type| match &placeholder.expected {
                 // The step of a series of times is an interval.
                 Some(expected) if *expected == Type::INTERVAL => is_number(of),
@@ -293,14 +293,14 @@ impl Prepared {
                 }
             }
         }
-        let mut found = Vec::new();
+        let mut inferred = Vec::new();
         let mut is_planned = true;
         for sql in &queries {
             let parameters = session.parameters(sql).await;
             is_planned &= parameters.is_ok();
-            found.extend(parameters.unwrap_or_default());
+            inferred.extend(parameters.unwrap_or_default());
         }
-        for (name, of) in found {
+        for (name, of) in inferred {
             let index = name.trim_start_matches('$').parse::<usize>().unwrap_or(0).wrapping_sub(1);
             if let Some((parameter, of)) = self.parameters.get_mut(index).zip(of) {
                 parameter.was_text = of.data_type().is_string();
@@ -330,23 +330,23 @@ impl Prepared {
         self.parameters.iter().map(value).collect()
     }
 
-    pub(super) fn check_count(&self, given: usize, state: SqlState) -> Result<()> {
+    pub(super) fn check_count(&self, value_count: usize, state: SqlState) -> Result<()> {
         match self.parameters.len() {
-            wanted if wanted == given => Ok(()),
+            wanted if wanted == value_count => Ok(()),
             wanted => Err(state.error(format!(
-                "the statement has {wanted} parameters, but {given} values were given"
+                "the statement has {wanted} parameters, but {value_count} values were given"
             ))),
         }
     }
 
     /// Returns the columns of one execution, which must have the types of the first.
     pub(super) fn fix_columns(&self, columns: Vec<Column>) -> Result<Vec<Column>> {
-        let known = self.columns.get_or_init(|| columns.clone());
-        check_unchanged(known, &columns)?;
-        let both = known.iter().zip(columns);
+        let described = self.columns.get_or_init(|| columns.clone());
+        check_unchanged(described, &columns)?;
+        let both = described.iter().zip(columns);
         Ok(both
             .map(
-                |(known, now)| if known.of == now.of { now } else { known.clone().unconstrained() },
+                |(earlier, now)| if earlier.of == now.of { now } else { earlier.clone().unconstrained() },
             )
             .collect())
     }

@@ -137,7 +137,7 @@ impl Command {
 
     /// Returns whether the command is allowed in a failed transaction.
     pub(crate) fn recovers(&self) -> bool {
-        matches!(self, Self::Empty) || matches!(self, Self::Session(own) if own.recovers())
+        matches!(self, Self::Empty) || matches!(self, Self::Session(command) if command.recovers())
     }
 }
 
@@ -240,13 +240,13 @@ fn fetch(mut t: Tokens<'_>, is_move: bool) -> Result<Command> {
 
 fn prepare(mut t: Tokens<'_>) -> Result<Command> {
     let name = t.name()?;
-    let known = |item: Tokens<'_>| match type_name(&mut { item }) {
+    let parse_type = |item: Tokens<'_>| match type_name(&mut { item }) {
         None => {
             Err(SqlState::UNDEFINED_OBJECT.error(format!("type {:?} does not exist", item.text())))
         }
         of => Ok(of),
     };
-    let types = t.list()?.into_iter().map(known).collect::<Result<_>>()?;
+    let types = t.list()?.into_iter().map(parse_type).collect::<Result<_>>()?;
     t.require("as")?;
     match t.peek().to_ascii_lowercase().as_str() {
         "select" | "with" | "values" | "table" | "(" | "insert" | "update" | "delete" | "merge" => {

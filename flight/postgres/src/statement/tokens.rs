@@ -110,7 +110,7 @@ impl<'a> Tokens<'a> {
     /// Consumes the tokens before the first `stop` that is outside all brackets.
     pub(crate) fn until(&mut self, stop: &Token) -> Self {
         let mut depth = 0;
-        let found = self.rest.iter().position(|(token, _)| {
+        let stop_at = self.rest.iter().position(|(token, _)| {
             let is_stop = depth == 0 && token == stop;
             match token {
                 Token::LParen | Token::LBracket => depth += 1,
@@ -119,7 +119,7 @@ impl<'a> Tokens<'a> {
             }
             is_stop
         });
-        let (before, after) = self.rest.split_at(found.unwrap_or(self.rest.len()));
+        let (before, after) = self.rest.split_at(stop_at.unwrap_or(self.rest.len()));
         self.rest = after;
         Self { sql: self.sql, rest: before }
     }

@@ -114,14 +114,14 @@ pub(crate) fn array_type(element: &Field) -> Type {
 }
 
 /// Fails unless a new plan's columns can be sent as those that the client already knows.
-pub(crate) fn check_unchanged(known: &[Column], now: &[Column]) -> Result<()> {
-    let fits = |(known, now): (&Column, &Column)| {
+pub(crate) fn check_unchanged(described: &[Column], now: &[Column]) -> Result<()> {
+    let fits = |(earlier, now): (&Column, &Column)| {
         // The scale of a parameter can decide whether decimal arithmetic returns a float.
-        let is_number = known.of == Type::NUMERIC && matches!(now.of, Type::INT8 | Type::FLOAT8);
+        let is_number = earlier.of == Type::NUMERIC && matches!(now.of, Type::INT8 | Type::FLOAT8);
         // An untyped parameter is described as text, which can represent any value.
-        known.of == now.of || is_number || known.of == Type::TEXT
+        earlier.of == now.of || is_number || earlier.of == Type::TEXT
     };
-    if known.len() == now.len() && known.iter().zip(now).all(fits) {
+    if described.len() == now.len() && described.iter().zip(now).all(fits) {
         return Ok(());
     }
     Err(SqlError::changed_result())

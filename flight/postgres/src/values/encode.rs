@@ -71,7 +71,7 @@ fn encode_as(values: &ArrayRef, of: &Type, is_binary: bool, style: &Style) -> Re
     let is_binary = is_binary && *of != Type::TEXT;
     match values.data_type() {
         DataType::Null => Ok(Cells::new_null(values.len())),
-        own if *of == Type::JSON && !own.is_string() => json(values),
+        data_type if *of == Type::JSON && !data_type.is_string() => json(values),
         DataType::List(item) | DataType::LargeList(item) | DataType::FixedSizeList(item, _) => {
             array(values, item, of, is_binary, style)
         }

@@ -153,12 +153,12 @@ async fn arrives(arrivals: &Credit, declared: usize) -> Result<u64, Code> {
     let mut budget =
         Budget::new(arrivals, &header, arrivals.acquire(header.tenant, declared).await);
     let (come, receiver_ready) = oneshot::channel();
-    let (made, number) = oneshot::channel();
+    let (seq_sender, number) = oneshot::channel();
     let messages = send::pack(header, vec![batch(500), batch(500)], None, receiver_ready, number)
         .await
         .unwrap();
     come.send(()).unwrap();
-    made.send(CommitSeq(1)).unwrap();
+    seq_sender.send(CommitSeq(1)).unwrap();
     let arrived =
         receive::unpack(futures::StreamExt::map(messages, Ok), declared as u64, |bytes| {
             budget.charge(bytes)
@@ -210,8 +210,8 @@ async fn start_proxy(
 ) -> (SocketAddr, Arc<AtomicUsize>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
-    let made = Arc::new(AtomicUsize::new(0));
-    let count = Arc::clone(&made);
+    let accepted = Arc::new(AtomicUsize::new(0));
+    let count = Arc::clone(&accepted);
     tokio::spawn(async move {
         while let Ok((sender, _)) = listener.accept().await {
             let receiver = TcpStream::connect(node).await.unwrap();
@@ -219,7 +219,7 @@ async fn start_proxy(
             tokio::spawn(forward(sender, receiver, first.then_some(breaks), Arc::clone(&services)));
         }
     });
-    (address, made)
+    (address, accepted)
 }
 
 async fn forward(
@@ -290,8 +290,8 @@ async fn send_through_proxy(breaks: Disconnect) -> (Option<CommittedBatch>, usiz
     assert_eq!(credit.in_use(), 0, "the sender's credit must be released");
     let taken = services.exchange.take(TABLE, &commit()).await;
     assert!(services.exchange.take(TABLE, &commit()).await.is_none(), "duplicate delivery");
-    let held = taken.as_ref().map_or(0, |t| t.permits.len());
-    assert_eq!(services.remote_credit.in_use() > 0, held > 0, "nothing else is held");
+    let permit_count = taken.as_ref().map_or(0, |t| t.permits.len());
+    assert_eq!(services.remote_credit.in_use() > 0, permit_count > 0, "nothing else is held");
     (taken, connections.load(Relaxed))
 }
 
@@ -326,9 +326,9 @@ async fn interrupted_transfer_is_retried_and_delivered_once() {
         (Disconnect::After(20 << 10), 2),
         (Disconnect::Unanswered(20 << 10), 2),
     ] {
-        let (taken, made) = send_through_proxy(breaks).await;
+        let (taken, accepted) = send_through_proxy(breaks).await;
         let rows: usize =
             taken.unwrap().batches.iter().map(|b: &MergeBatch| b.rows.num_rows()).sum();
-        assert_eq!((rows, made), (1_000, connections));
+        assert_eq!((rows, accepted), (1_000, connections));
     }
 }

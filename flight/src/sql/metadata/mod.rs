@@ -69,7 +69,7 @@ impl FlightState {
     pub(crate) fn require_schema(&self, caller: &Caller, name: &str) -> Result<(), Error> {
         let claims = self.new_claims(caller, Use::Handle, String::new(), None, None);
         let names = self.open_session(caller, &claims, None, None)?.schema_names()?;
-        if ["", "public"].contains(&name) || names.iter().any(|known| known == name) {
+        if ["", "public"].contains(&name) || names.iter().any(|listed| listed == name) {
             return Ok(());
         }
         let message = format!("schema {name:?} does not exist; SHOW SCHEMAS lists those that do");

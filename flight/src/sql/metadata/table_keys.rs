@@ -53,8 +53,8 @@ pub(crate) struct TableFilter {
 
 impl TableFilter {
     fn admits(&self, catalog: &str, key: &KeyListing) -> bool {
-        self.catalog.as_deref().is_none_or(|own| own == catalog)
-            && self.schema.as_deref().is_none_or(|own| own == key.schema)
+        self.catalog.as_deref().is_none_or(|wanted| wanted == catalog)
+            && self.schema.as_deref().is_none_or(|wanted| wanted == key.schema)
             && self.table == key.table
     }
 }
@@ -113,19 +113,19 @@ pub(crate) fn foreign_key_rows(
     from: Option<TableFilter>,
 ) -> MetadataResponse {
     let mut all = parts.session(caller)?.references()?;
-    all.retain(|own| {
-        to.as_ref().is_none_or(|side| side.admits(&caller.slug, &own.to))
-            && from.as_ref().is_none_or(|side| side.admits(&caller.slug, &own.from))
+    all.retain(|foreign_key| {
+        to.as_ref().is_none_or(|side| side.admits(&caller.slug, &foreign_key.to))
+            && from.as_ref().is_none_or(|side| side.admits(&caller.slug, &foreign_key.from))
     });
     // Flight SQL orders exported keys by the referencing table, and the others by the referenced one.
     match from {
         None => all.sort_by(|a, b| a.from.cmp(&b.from)),
         Some(_) => all.sort_by(|a, b| a.to.cmp(&b.to)),
     }
-    let (parents, children): (Vec<_>, Vec<_>) = all.iter().map(|own| (&own.to, &own.from)).unzip();
+    let (parents, children): (Vec<_>, Vec<_>) = all.iter().map(|foreign_key| (&foreign_key.to, &foreign_key.from)).unzip();
     let rules = all
         .iter()
-        .flat_map(|own| own.from.columns.iter().map(|_| (own.update_rule, own.delete_rule)));
+        .flat_map(|foreign_key| foreign_key.from.columns.iter().map(|_| (foreign_key.update_rule, foreign_key.delete_rule)));
     let (updates, deletes): (Vec<u8>, Vec<u8>) = rules.unzip();
     let mut arrays = places(&caller.slug, &parents);
     arrays.extend(places(&caller.slug, &children));

@@ -117,7 +117,7 @@ impl Link<'_> {
     ) -> Result<Response<Body>, Error> {
         let method = head.uri.path().rsplit('/').next().unwrap_or_default();
         let origin = Origin {
-            client: head.extensions.get::<Connection>().and_then(|own| own.address),
+            client: head.extensions.get::<Connection>().and_then(|connection| connection.address),
             options: match hop {
                 Hop::Home => None,
                 Hop::Guest(options) => Some(Options::clone(options)),
@@ -215,10 +215,10 @@ impl Forwarded {
                 };
                 let begun = *session.begun.lock();
                 let open = begun.and_then(|id| transactions.get(tenant, user, id.series));
-                let is_needed = |own: Arc<Transaction>| {
+                let is_needed = |transaction: Arc<Transaction>| {
                     !is_stopping
-                        || own.is_in_progress()
-                        || !own.is_empty() && !state.running.is_closed()
+                        || transaction.is_in_progress()
+                        || !transaction.is_empty() && !state.running.is_closed()
                 };
                 copy != ClientCopy::Complete || open.is_some_and(is_needed)
             }
@@ -236,7 +236,7 @@ impl Forwarded {
         let Origin { client, options } = self.read(&head.headers).ok_or_else(refused)?;
         head.uri = format!("/{}/{method}", Router::NAME).parse().map_err(|_| refused())?;
         head.extensions.insert(Connection::from_address(client));
-        head.extensions.insert(options.map_or(Hop::Home, |own| Hop::Guest(Box::new(own))));
+        head.extensions.insert(options.map_or(Hop::Home, |guest_options| Hop::Guest(Box::new(guest_options))));
         Ok(())
     }
 }

@@ -137,9 +137,9 @@ impl Router {
         let Ok(caller) = visit.caller(state, who.clone()) else { return Ok(None) };
         // A call cannot be parted from its temporary tables, nor a driver from its transaction.
         let begun = caller.state.begun.lock().map(|begun| begun.series);
-        let own = [begun, *caller.state.ended_series.lock()];
+        let session_series = [begun, *caller.state.ended_series.lock()];
         let stays = matches!(interest, Interest::Transaction(series)
-            if caller.state.is_bound() || own.contains(&Some(series)));
+            if caller.state.is_bound() || session_series.contains(&Some(series)));
         if stays || !link(node).accepts(&probe(interest)).await {
             return Ok(None);
         }

@@ -19,7 +19,7 @@ impl Intervals {
         let between = |pair: &[Receipt]| clock(&pair[1]).saturating_sub(clock(&pair[0]));
         let all: Vec<u64> = receipts.windows(2).map(between).collect();
         let usual = median(all.clone());
-        let spread = median(all.iter().map(|own| own.abs_diff(usual)).collect());
+        let spread = median(all.iter().map(|interval| interval.abs_diff(usual)).collect());
         (receipts.len() >= MIN_RUNS).then_some(Self { usual, spread })
     }
 
@@ -40,8 +40,8 @@ fn is_weekly_pause(receipts: &[Receipt], usual: i64, now: i64) -> bool {
 }
 
 fn detect(history: &History, records: u64, now: i64) -> Option<Finding> {
-    let runs = Intervals::of(&history.receipts, |own| own.run)?;
-    let time = Intervals::of(&history.receipts, |own| own.at as u64)?;
+    let runs = Intervals::of(&history.receipts, |receipt| receipt.run)?;
+    let time = Intervals::of(&history.receipts, |receipt| receipt.at as u64)?;
     // Changes at random times have no schedule, and frequent ones have their volume checked.
     if 8 * runs.spread > runs.usual || median(history.volumes.clone()) > 0 {
         return None;
@@ -63,7 +63,7 @@ fn detect(history: &History, records: u64, now: i64) -> Option<Finding> {
         );
         return is_overdue.then_some(Finding { kind: "anomaly_missing", text });
     }
-    let mut sizes: Vec<u64> = history.receipts.iter().map(|own| own.records).collect();
+    let mut sizes: Vec<u64> = history.receipts.iter().map(|receipt| receipt.records).collect();
     sizes.sort_unstable();
     // Small deliveries that recur are expected. A single one is not.
     let count = sizes.len();
@@ -76,11 +76,11 @@ fn detect(history: &History, records: u64, now: i64) -> Option<Finding> {
 
 /// Checks a run that has not yet been counted in the history, and records its delivery.
 pub(super) fn observe(history: &mut History, records: u64, now: i64) -> Option<Finding> {
-    let found = detect(history, records, now);
+    let finding = detect(history, records, now);
     let run = history.runs;
     let mut receipt = Receipt { run, at: now, records, is_next_overdue: false };
     match history.receipts.last_mut() {
-        Some(last) if records == 0 => last.is_next_overdue |= found.is_some(),
+        Some(last) if records == 0 => last.is_next_overdue |= finding.is_some(),
         None if records == 0 => {}
         Some(last) if last.run + 1 == run => {
             receipt.records += last.records;
@@ -88,5 +88,5 @@ pub(super) fn observe(history: &mut History, records: u64, now: i64) -> Option<F
         }
         _ => push(&mut history.receipts, receipt),
     }
-    found
+    finding
 }

@@ -99,7 +99,7 @@ pub fn observe(
 ) -> Vec<Finding> {
     if records == 0 {
         // Empty polls would otherwise make every enum value expire within a day.
-        let seen = history.values.values_mut().flat_map(|known| known.last.values_mut());
+        let seen = history.values.values_mut().flat_map(|column_values| column_values.last.values_mut());
         seen.for_each(|run| *run += 1);
     }
     let findings = [cadence::observe(history, records, now), scale::observe(history, profile)];
@@ -144,7 +144,7 @@ fn rejects_of(history: &History, checked: &EntityCounts) -> Option<Finding> {
 }
 
 fn nulls_of(history: &History, profile: &EntityProfile) -> Option<Finding> {
-    let mut found = Vec::new();
+    let mut descriptions = Vec::new();
     for (column, share) in shares(profile) {
         let Some(expected) =
             history.shares.get(column).and_then(|last| expected_range(last, SHARE_FLOOR))
@@ -152,33 +152,33 @@ fn nulls_of(history: &History, profile: &EntityProfile) -> Option<Finding> {
             continue;
         };
         if !(expected.low..=expected.high).contains(&share) {
-            found.push(format!(
+            descriptions.push(format!(
                 "{column} {} (median {})",
                 percent(share),
                 percent(expected.median)
             ));
         }
     }
-    finding("anomaly_nulls", "records without a value: ", found)
+    finding("anomaly_nulls", "records without a value: ", descriptions)
 }
 
 fn values_of(history: &History, profile: &EntityProfile) -> Option<Finding> {
-    let mut found = Vec::new();
+    let mut descriptions = Vec::new();
     for (column, values) in &profile.values {
-        let Some(known) = history.values.get(column).filter(|k| k.runs >= MIN_RUNS as u64) else {
+        let Some(recent) = history.values.get(column).filter(|k| k.runs >= MIN_RUNS as u64) else {
             continue;
         };
-        let new = values.seen.iter().filter(|v| !known.last.contains_key(*v));
-        found.extend(new.map(|v| format!("{column} = {v:?}")));
+        let new = values.seen.iter().filter(|v| !recent.last.contains_key(*v));
+        descriptions.extend(new.map(|v| format!("{column} = {v:?}")));
     }
-    finding("anomaly_values", "values that no recent run had: ", found)
+    finding("anomaly_values", "values that no recent run had: ", descriptions)
 }
 
-fn finding(kind: &'static str, what: &str, mut found: Vec<String>) -> Option<Finding> {
-    let more = found.len().saturating_sub(MAX_LISTED);
-    found.truncate(MAX_LISTED);
+fn finding(kind: &'static str, what: &str, mut descriptions: Vec<String>) -> Option<Finding> {
+    let more = descriptions.len().saturating_sub(MAX_LISTED);
+    descriptions.truncate(MAX_LISTED);
     let rest = if more > 0 { format!(", and {more} more") } else { String::new() };
-    (!found.is_empty()).then(|| Finding { kind, text: format!("{what}{}{rest}", found.join(", ")) })
+    (!descriptions.is_empty()).then(|| Finding { kind, text: format!("{what}{}{rest}", descriptions.join(", ")) })
 }
 
 /// Returns each column's null rate in parts per million, if there are enough records.
@@ -213,10 +213,10 @@ pub fn add_to_history(history: &mut History, checked: &EntityCounts, profile: &E
             history.values.remove(column);
             continue;
         }
-        let known = history.values.entry(column.clone()).or_default();
-        known.runs += 1;
-        known.last.extend(values.seen.iter().map(|v| (v.clone(), run)));
-        known.last.retain(|_, last| *last > oldest);
+        let recent = history.values.entry(column.clone()).or_default();
+        recent.runs += 1;
+        recent.last.extend(values.seen.iter().map(|v| (v.clone(), run)));
+        recent.last.retain(|_, last| *last > oldest);
     }
     if profile.rows > 0 {
         // Drop columns that were removed from the pack.
@@ -325,8 +325,8 @@ mod tests {
             ..EntityCounts::default()
         };
         let reported = |history: &History, checked: &EntityCounts| {
-            let found = detect(history, checked, &EntityProfile::default());
-            found.into_iter().find(|f| f.kind == "anomaly_rejects").map(|f| f.text)
+            let findings = detect(history, checked, &EntityProfile::default());
+            findings.into_iter().find(|f| f.kind == "anomaly_rejects").map(|f| f.text)
         };
         let mut history = History::default();
         assert_eq!(
@@ -351,9 +351,9 @@ mod tests {
     fn reports_an_increased_null_rate() {
         let history = after(&vec![(1_000, profile(1_000, 20, &[])); 6]);
         assert!(kinds(&history, 1_000, &profile(1_000, 60, &[])).is_empty(), "within five points");
-        let found = detect(&history, &good(1_000), &profile(1_000, 305, &[]));
-        assert_eq!((found.len(), found[0].kind), (1, "anomaly_nulls"));
-        assert_eq!(found[0].text, "records without a value: amount 30.5% (median 2.0%)");
+        let findings = detect(&history, &good(1_000), &profile(1_000, 305, &[]));
+        assert_eq!((findings.len(), findings[0].kind), (1, "anomaly_nulls"));
+        assert_eq!(findings[0].text, "records without a value: amount 30.5% (median 2.0%)");
         assert!(
             kinds(&history, 10, &profile(10, 10, &[])).iter().all(|k| *k == "anomaly_volume"),
             "too few records for a rate"
@@ -365,9 +365,9 @@ mod tests {
         let run = |values: &[&str]| (100, profile(100, 0, values));
         let mut history = after(&vec![run(&["won", "lost"]); 5]);
         let new = profile(100, 0, &["won", "lsot"]);
-        let found = detect(&history, &good(100), &new);
+        let findings = detect(&history, &good(100), &new);
         assert_eq!(
-            (found[0].kind, found[0].text.as_str()),
+            (findings[0].kind, findings[0].text.as_str()),
             ("anomaly_values", "values that no recent run had: stage = \"lsot\"")
         );
         add_to_history(&mut history, &good(100), &new);
@@ -396,9 +396,9 @@ mod tests {
     fn a_lasting_change_becomes_the_baseline() {
         let mut history = after(&vec![(1_000, profile(1_000, 0, &[])); 14]);
         let reported = (0..14).filter(|_| {
-            let found = kinds(&history, 4_000, &EntityProfile::default());
+            let anomalies = kinds(&history, 4_000, &EntityProfile::default());
             add_to_history(&mut history, &good(4_000), &EntityProfile::default());
-            !found.is_empty()
+            !anomalies.is_empty()
         });
         assert_eq!(reported.count(), 7);
     }

@@ -15,21 +15,21 @@ fn factor(distance: u64) -> u64 {
 
 /// Checks the numeric columns of a run, and adds them to the history.
 pub(super) fn observe(history: &mut History, profile: &EntityProfile) -> Option<Finding> {
-    let mut found = Vec::new();
-    for (column, own) in profile.magnitudes.iter().filter(|(_, own)| own.count >= MIN_ROWS) {
+    let mut descriptions = Vec::new();
+    for (column, magnitude) in profile.magnitudes.iter().filter(|(_, magnitude)| magnitude.count >= MIN_ROWS) {
         let last = history.magnitudes.entry(column.clone()).or_default();
-        let mean = own.sum / own.count;
+        let mean = magnitude.sum / magnitude.count;
         let usual = median(last.clone());
         let spread = median(last.iter().map(|old| old.abs_diff(usual)).collect());
         let distance = mean.abs_diff(usual);
         if last.len() >= MIN_RUNS && distance > FLOOR.max(6 * spread) {
             let direction = if mean > usual { "larger" } else { "smaller" };
-            found.push(format!("{column} about {} times {direction}", factor(distance)));
+            descriptions.push(format!("{column} about {} times {direction}", factor(distance)));
         }
         push(last, mean);
     }
     if profile.rows > 0 {
         history.magnitudes.retain(|column, _| profile.magnitudes.contains_key(column));
     }
-    finding("anomaly_scale", "typical values have changed: ", found)
+    finding("anomaly_scale", "typical values have changed: ", descriptions)
 }

@@ -25,9 +25,9 @@ fn poll(history: &mut History, hour: u64, amounts: &[f64]) -> Vec<&'static str> 
     let checked = EntityCounts { accepted: rows, ..EntityCounts::default() };
     let magnitudes = [("amount".to_owned(), Magnitude::of(amounts.iter().copied()))].into();
     let profile = EntityProfile { rows, magnitudes, ..EntityProfile::default() };
-    let found = observe(history, rows, &profile, hour as i64 * 3_600_000_000);
+    let findings = observe(history, rows, &profile, hour as i64 * 3_600_000_000);
     add_to_history(history, &checked, &profile);
-    found.into_iter().map(|finding| finding.kind).collect()
+    findings.into_iter().map(|finding| finding.kind).collect()
 }
 
 /// Returns the faults, misses and false alarms of each kind.

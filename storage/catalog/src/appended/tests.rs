@@ -137,12 +137,12 @@ async fn repacking_converts_old_files_to_the_current_schema() {
     table.buckets = 0;
     let id = FileId::generate();
     let stretch = RepackGroup { table, files: vec![old, new] };
-    let made = write(&store, &stretch, id, &footer(tenant, id)).await.unwrap();
+    let written = write(&store, &stretch, id, &footer(tenant, id)).await.unwrap();
     assert_eq!(
-        (made.rows, made.partition.as_str(), made.time_range),
+        (written.rows, written.partition.as_str(), written.time_range),
         (4, "year=2026/month=11", (0, 1))
     );
-    let reader = FileReader::open(&store, &made.path, made.size).await.unwrap();
+    let reader = FileReader::open(&store, &written.path, written.size).await.unwrap();
     assert_eq!(reader.footer().unwrap().span, Span::Versions { first: 5, last: 9 });
     let rows: Vec<RecordBatch> = reader.stream(None).unwrap().try_collect().await.unwrap();
     let rows = arrow::compute::concat_batches(&rows[0].schema(), &rows).unwrap();
@@ -156,7 +156,7 @@ async fn repacking_converts_old_files_to_the_current_schema() {
     assert_eq!(versions, [5, 5, 9, 9]);
     // Repacked rows keep their original versions.
     let entry = FileEntry {
-        file: made,
+        file: written,
         range: FileRange::Versions { first: 5, last: 9 },
         added: 12,
         removed: None,

@@ -72,17 +72,17 @@ pub(super) fn compare(tx: &mut Tx<'_>, run: &Run) -> Result<(), ApplyError> {
         // Builds below level 4 do not track the rejection rate.
         let knows_rejects = tx.supports(Feature::RejectionRates)?;
         let mut findings = anomaly::detect(&history, &checked, &profile);
-        findings.retain(|found| knows_rejects || found.kind != anomaly::REJECTS);
+        findings.retain(|finding| knows_rejects || finding.kind != anomaly::REJECTS);
         if tx.supports(Feature::ObservedRuns)? {
             findings.extend(anomaly::observe(&mut history, checked.total(), &profile, tx.now));
         }
-        for found in findings {
+        for finding in findings {
             let unlike = if history.runs == 0 { "is the first" } else { "is unlike the last ones" };
             let message = format!(
                 "run {} of {name}/{} {unlike} for {}: {}",
-                run.id, run.entity, key.2, found.text
+                run.id, run.entity, key.2, finding.text
             );
-            let about = Alert::new(tenant, found.kind, format!("{name}/{}", key.2), message);
+            let about = Alert::new(tenant, finding.kind, format!("{name}/{}", key.2), message);
             super::alerts::raise(
                 tx,
                 &Alert { run: Some(run.id), connector: Some(connector), ..about },

@@ -48,7 +48,7 @@ fn is_covered(tx: &Tx<'_>, key: &[u8]) -> Result<bool, ApplyError> {
 impl Recalled {
     /// Returns a record's value. The records must be sorted.
     pub(crate) fn value(&self, key: &[u8]) -> Option<Vec<u8>> {
-        let at = self.records.binary_search_by(|(found, _)| found[..].cmp(key)).ok()?;
+        let at = self.records.binary_search_by(|(record_key, _)| record_key[..].cmp(key)).ok()?;
         Some(self.records[at].1.to_vec())
     }
 }

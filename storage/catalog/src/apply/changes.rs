@@ -27,7 +27,7 @@ pub(super) fn describe(tx: &Tx<'_>, command: &Command) -> Result<String> {
     if !command.is_audited() || tx.all::<Nodes>()?.is_empty() || !tx.supports(Feature::Usage)? {
         return Ok(String::new());
     }
-    let mut all = Changes { tx, found: Vec::new() };
+    let mut all = Changes { tx, descriptions: Vec::new() };
     all.add::<Tenants>(&|_, t| {
         let mut fields = json!({"name": t.name, "plan": t.plan, "status": t.status});
         if matches!(command, Command::SetCompatibility(..)) {
@@ -77,7 +77,7 @@ pub(super) fn describe(tx: &Tx<'_>, command: &Command) -> Result<String> {
         all.add::<LifecyclePolicies>(&|_, policy| Ok(("policy".to_owned(), json!(policy))))?;
     }
     all.add::<Plans>(&|name, plan| Ok((format!("plan {name}"), json!(plan))))?;
-    Ok(all.found.join("; "))
+    Ok(all.descriptions.join("; "))
 }
 
 /// Settings are named without their values, because a URL or an argument can hold a credential.
@@ -117,19 +117,19 @@ type Summarize<'a, S> =
 
 struct Changes<'a, 'b> {
     tx: &'a Tx<'b>,
-    found: Vec<String>,
+    descriptions: Vec<String>,
 }
 
 impl Changes<'_, '_> {
     fn add<S: KeySpace>(&mut self, summarize: Summarize<'_, S>) -> Result<()> {
-        let mut found = Vec::new();
+        let mut differences = Vec::new();
         for (raw, _) in self.tx.changed_keys(|key| key.first() == Some(&S::PREFIX)) {
             let key = S::decode_key(&raw)?;
             let read =
                 |bytes: Option<Vec<u8>>| bytes.map(|b| summarize(&key, S::decode(&b)?)).transpose();
-            found.extend(compare(read(self.tx.before_command(&raw)?)?, read(self.tx.raw(&raw)?)?));
+            differences.extend(compare(read(self.tx.before_command(&raw)?)?, read(self.tx.raw(&raw)?)?));
         }
-        self.found.extend(shorten(found));
+        self.descriptions.extend(shorten(differences));
         Ok(())
     }
 }

@@ -115,8 +115,8 @@ pub(super) fn explain(tx: &mut Tx<'_>, check: &ClosingCheck) -> Done {
     let ClosingCheck { tenant, month, known_at, restated, .. } = check;
     tx.need::<Tenants>(tenant, || format!("tenant {tenant}"))?;
     let revisions = tx.scan::<Closings>(&(*tenant, month.clone()))?;
-    let found = revisions.into_iter().rfind(|(_, closing)| closing.known_at == *known_at);
-    let Some((key, mut closing)) = found else { return Ok(Reply::Done) };
+    let revision = revisions.into_iter().rfind(|(_, closing)| closing.known_at == *known_at);
+    let Some((key, mut closing)) = revision else { return Ok(Reply::Done) };
     for (name, figure) in &mut closing.restated {
         if let Some(explained) = restated.get(name).filter(|new| new.value == figure.value) {
             figure.clone_from(explained);

@@ -38,12 +38,12 @@ pub(super) fn apply(tx: &mut Tx<'_>, command: &DamageCommand) -> Result<Reply, A
             }
         }
         DamageCommand::Clear(key) => {
-            let mut found = tx.get::<Damages>(key)?;
+            let mut recorded = tx.get::<Damages>(key)?;
             // The rows of an unindexed file need a repair, even if it is back.
             if tx.has::<TableIds>(&key.1)? {
-                found = found.filter(|damage| !damage.is_unindexed);
+                recorded = recorded.filter(|damage| !damage.is_unindexed);
             }
-            clear(tx, Vec::from_iter(found))?;
+            clear(tx, Vec::from_iter(recorded))?;
         }
         DamageCommand::Reopen { tenant, table, accepts_loss } => {
             for (key, damage) in tx.scan::<Damages>(&(*tenant, *table))? {
@@ -74,11 +74,11 @@ pub(super) fn apply(tx: &mut Tx<'_>, command: &DamageCommand) -> Result<Reply, A
     Ok(Reply::Done)
 }
 
-fn record(tx: &mut Tx<'_>, found: &Damage) -> Done {
-    if tx.has::<Damages>(&found.key())? || !tx.has::<Tenants>(&found.tenant)? {
+fn record(tx: &mut Tx<'_>, reported: &Damage) -> Done {
+    if tx.has::<Damages>(&reported.key())? || !tx.has::<Tenants>(&reported.tenant)? {
         return Ok(());
     }
-    let damage = Damage { found_at: tx.now, unmerged: unmerged(tx, found)?, ..found.clone() };
+    let damage = Damage { found_at: tx.now, unmerged: unmerged(tx, reported)?, ..reported.clone() };
     tx.put::<Damages>(&damage.key(), &damage)?;
     announce(tx, &damage)?;
     request_repair(tx, &damage)

@@ -16,7 +16,7 @@ type Done = Result<(), ApplyError>;
 pub(super) fn forget_grantee(tx: &mut Tx<'_>, tenant: TenantId, gone: &Grantee) -> Done {
     for (key, mut deleted) in tx.scan::<DeletedTables>(&tenant)? {
         let mut policies =
-            deleted.rules.row_security.values().flat_map(|own| own.policies.values());
+            deleted.rules.row_security.values().flat_map(|security| security.policies.values());
         let may_restrict = |policy: &RowPolicy| match gone {
             Grantee::Group(name) => {
                 policy.is_restrictive && policy.to.contains(gone)
@@ -26,8 +26,8 @@ pub(super) fn forget_grantee(tx: &mut Tx<'_>, tenant: TenantId, gone: &Grantee) 
         };
         // The group's members would otherwise read more rows than before.
         if policies.any(may_restrict) {
-            for own in deleted.rules.row_security.values_mut() {
-                for policy in own.policies.values_mut() {
+            for security in deleted.rules.row_security.values_mut() {
+                for policy in security.policies.values_mut() {
                     let cause = "a group that the table's policies name was dropped";
                     policy.binding = Some(PolicyBinding::Failed(cause.to_owned()));
                 }
@@ -51,7 +51,7 @@ fn revoke_in_schema(tx: &mut Tx<'_>, tenant: TenantId, grant: &Grant) -> Done {
     for (key, mut deleted) in tx.scan::<DeletedTables>(&tenant)? {
         if grant.on == Securable::Schema(deleted.address().0.to_owned()) {
             let on = deleted.securable();
-            deleted.rules.entry(&grant.to, &on).retain(|own| !grant.privileges.contains(own));
+            deleted.rules.entry(&grant.to, &on).retain(|privilege| !grant.privileges.contains(privilege));
             tx.put::<DeletedTables>(&key, &deleted)?;
         }
     }

@@ -53,7 +53,7 @@ pub(super) fn add(tx: &mut Tx<'_>, shard: &mut Shard, parts: &[Delivery]) -> Don
 /// Stores deliveries as a later catalog had them.
 pub(super) fn reinstate(tx: &mut Tx<'_>, tenant: TenantId, all: &[Delivery]) -> Done {
     for delivery in all {
-        let shard = tx.get::<Shards>(&delivery.shard)?.filter(|own| own.tenant_id == tenant);
+        let shard = tx.get::<Shards>(&delivery.shard)?.filter(|shard| shard.tenant_id == tenant);
         if let Some(mut shard) = shard {
             put(tx, &mut shard, delivery, delivery)?;
             tx.put::<Shards>(&shard.id, &shard)?;
@@ -98,9 +98,9 @@ fn put(tx: &mut Tx<'_>, shard: &mut Shard, delivery: &Delivery, part: &Delivery)
 /// Ends the hold that a log entry answers, unless more records have arrived since it was planned.
 pub(super) fn answer(tx: &mut Tx<'_>, operation: &Operation) -> Done {
     let Some(key) = Delivery::key_of(operation.id) else { return Ok(()) };
-    let is_answered = |held: &Delivery| held.records().without(&operation.records).is_empty();
-    if let Some(held) = tx.get::<Deliveries>(&key)?.filter(is_answered) {
-        tx.put::<Deliveries>(&key, &Delivery { question: None, is_staged: false, ..held })?;
+    let is_answered = |stored: &Delivery| stored.records().without(&operation.records).is_empty();
+    if let Some(stored) = tx.get::<Deliveries>(&key)?.filter(is_answered) {
+        tx.put::<Deliveries>(&key, &Delivery { question: None, is_staged: false, ..stored })?;
     }
     Ok(())
 }

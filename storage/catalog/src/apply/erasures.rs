@@ -179,7 +179,7 @@ pub(super) fn erase_table(tx: &mut Tx<'_>, table: TableId, is_gone: bool) -> Don
 pub(super) fn record_cleanup(
     tx: &mut Tx<'_>,
     tenant: TenantId,
-    found: u64,
+    record_count: u64,
     objects: u64,
     bytes: u64,
 ) -> Done {
@@ -187,7 +187,7 @@ pub(super) fn record_cleanup(
     erasure.objects += objects;
     erasure.bytes += bytes;
     erasure.looked_at = Some(tx.now);
-    if found == 0
+    if record_count == 0
         && tx.now - erasure.deleted_at >= LATE_US
         && remaining_keys(tx, tenant, 1)?.is_empty()
     {

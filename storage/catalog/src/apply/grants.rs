@@ -80,8 +80,8 @@ pub(super) fn follow(tx: &mut Tx<'_>, table: &Table, name: Option<&str>) -> Resu
     edit(tx, table.tenant_id, |rules| {
         rules.masks.retain(|mask| kept.iter().any(|(_, other)| mask.concerns(other)));
         let old = named(&table.name);
-        let own = rules.grants.iter().filter(|grant| grant.on == old);
-        let own: Vec<(Grantee, _)> = own.map(|g| (g.to.clone(), g.privileges.clone())).collect();
+        let old_grants = rules.grants.iter().filter(|grant| grant.on == old);
+        let old_privileges: Vec<(Grantee, _)> = old_grants.map(|g| (g.to.clone(), g.privileges.clone())).collect();
         rules.grants.retain(|grant| grant.on != old);
         let security = rules.row_security.remove(&format!("silver.{}", table.name));
         let Some(name) = name else {
@@ -89,16 +89,16 @@ pub(super) fn follow(tx: &mut Tx<'_>, table: &Table, name: Option<&str>) -> Resu
             suspend_presets(rules, &key, &security.clone().unwrap_or_default());
             if keeps_restrictions {
                 rules.row_security.extend(security.map(|security| (key, security)));
-                keep_revocations(rules, &old, own);
+                keep_revocations(rules, &old, old_privileges);
             }
             return;
         };
         let key = format!("silver.{name}");
         // Only enabled row security takes the place of a dropped table's.
         let is_waiting = keeps_restrictions && rules.row_security.contains_key(&key);
-        let security = security.filter(|own| own.is_enabled || !is_waiting);
+        let security = security.filter(|security| security.is_enabled || !is_waiting);
         rules.row_security.extend(security.map(|security| (key, security)));
-        for (to, privileges) in own {
+        for (to, privileges) in old_privileges {
             *rules.entry(&to, &named(name)) = privileges;
         }
     })
@@ -110,9 +110,9 @@ fn keep_revocations(
     table: &Securable,
     grants: Vec<(Grantee, BTreeSet<Privilege>)>,
 ) {
-    for (to, held) in grants {
-        if rules.grant(&to, table).is_some_and(|default| !default.privileges.is_subset(&held)) {
-            rules.entry(&to, table).retain(|privilege| held.contains(privilege));
+    for (to, privileges) in grants {
+        if rules.grant(&to, table).is_some_and(|default| !default.privileges.is_subset(&privileges)) {
+            rules.entry(&to, table).retain(|privilege| privileges.contains(privilege));
         }
     }
 }
@@ -144,7 +144,7 @@ fn suspend_presets(rules: &mut AccessRules, table: &str, security: &RowSecurity)
     for (name, group) in &mut rules.groups {
         let Some(granted) = &mut group.preset else { continue };
         let to = Grantee::Group(name.clone());
-        if granted.remove(table) && security.policies.values().any(|own| own.to.contains(&to)) {
+        if granted.remove(table) && security.policies.values().any(|policy| policy.to.contains(&to)) {
             rules.grants.retain(|grant| match &grant.on {
                 Securable::Table(schema, name)
                     if grant.to == to && grant.privileges.contains(&Privilege::Select) =>
@@ -192,9 +192,9 @@ pub(super) fn follow_commit(
     brought: Option<AccessRules>,
 ) -> Result<(), ApplyError> {
     if let Some(new) = brought {
-        return amend(tx, c.tenant, |own| *own = AccessRules { revision: own.revision, ..new });
+        return amend(tx, c.tenant, |stored| *stored = AccessRules { revision: stored.revision, ..new });
     }
-    let masks = c.records.as_ref().map(|own| &own.masks);
+    let masks = c.records.as_ref().map(|records| &records.masks);
     if let Some(masks) = masks.filter(|masks| **masks != MaskSuccession::default()) {
         // The new revision rejects a concurrent `SET MASK`, which would miss the new name.
         edit(tx, c.tenant, |rules| rules.follow_masks(masks))?;
@@ -209,7 +209,7 @@ fn holders(mut packs: Vec<&Pack>) -> BTreeMap<String, (&str, Exposure)> {
     for pack in packs {
         let by = pack.name.as_str();
         if by != PinViews::PACK {
-            all.extend(pack.relations().into_iter().map(|(name, own)| (name, (by, own))));
+            all.extend(pack.relations().into_iter().map(|(name, relation)| (name, (by, relation))));
             continue;
         }
         // Their own commands report the views that take the place of no mart.
@@ -290,21 +290,21 @@ pub(super) fn keep_limits(
     let follows_copies = tx.supports(Feature::QueryExposure)?;
     for hash in replaced.into_iter().filter(|hash| **hash != new.hash) {
         let Some(old) = tx.get::<Packs>(hash)? else { continue };
-        let own = Vec::from_iter(tables().filter(|table| table.pack.as_ref() == Some(hash)));
+        let pack_tables = Vec::from_iter(tables().filter(|table| table.pack.as_ref() == Some(hash)));
         amend(tx, tenant, |rules| {
-            ColumnMask::keep(&mut rules.masks, &old, new, &own);
+            ColumnMask::keep(&mut rules.masks, &old, new, &pack_tables);
             if follows_copies && !rules.masks.is_empty() {
-                ColumnMask::pass_on(&mut rules.masks, &old, new, &own);
+                ColumnMask::pass_on(&mut rules.masks, &old, new, &pack_tables);
             }
         })?;
     }
     // An entity that gets another table fills it with the same rows.
     let is_new = |spec: &&TableSpec| {
-        follows_copies && spec.changes.is_some() && tables().all(|own| own.name != spec.name)
+        follows_copies && spec.changes.is_some() && tables().all(|table| table.name != spec.name)
     };
     for spec in specs.iter().filter(is_new) {
-        for old in tables().filter(|own| {
-            own.subject == spec.subject && own.streams.iter().any(|s| spec.streams.contains(s))
+        for old in tables().filter(|table| {
+            table.subject == spec.subject && table.streams.iter().any(|s| spec.streams.contains(s))
         }) {
             amend(tx, tenant, |rules| rules.copy_limits(&old.name, &spec.name))?;
         }

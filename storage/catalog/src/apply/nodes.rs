@@ -31,28 +31,28 @@ pub(super) fn put(tx: &mut Tx<'_>, registration: &NodeRecord) -> Done {
         .map(|(_, n)| n)
         .filter(|n| n.state != NodeState::Left)
         .collect();
-    if let Some(known) = tx.get::<Nodes>(&registration.id)? {
-        if known.state == NodeState::Left {
+    if let Some(registered) = tx.get::<Nodes>(&registration.id)? {
+        if registered.state == NodeState::Left {
             let message = format!(
                 "node {} was removed, and its number is not used again; join with an empty data directory and another node.id",
                 registration.id
             );
             return refuse(ErrorCode::Conflict, message);
         }
-        if known.instance != registration.instance {
+        if registered.instance != registration.instance {
             let message = format!(
                 "node {} is a member with another disk; if that is lost, `lakewright cluster remove {}` and join with another node.id",
                 registration.id, registration.id
             );
             return refuse(ErrorCode::Conflict, message);
         }
-        node.joined_at = known.joined_at;
-        if known.state == NodeState::Active {
-            node.since = known.since;
+        node.joined_at = registered.joined_at;
+        if registered.state == NodeState::Active {
+            node.since = registered.since;
         }
     }
     check_build(registration.level, &members).map_err(ApplyError::Refused)?;
-    let replaced = tx.get::<Nodes>(&registration.id)?.map(|known| known.level);
+    let replaced = tx.get::<Nodes>(&registration.id)?.map(|registered| registered.level);
     tx.put::<Nodes>(&registration.id, &node)?;
     super::control::store_compatibility(tx, replaced)
 }
@@ -136,19 +136,19 @@ pub(super) fn assign(
     }
     // One command swaps a table and its children, under the locks of one node.
     let is_joint = tx.supports(Feature::ChildSwaps)?;
-    let mut known = BTreeMap::new();
+    let mut children_by_tenant = BTreeMap::new();
     for (table, number, node) in buckets {
         require_active(tx, *node)?;
         if !tx.has::<Buckets>(&(*table, *number))? {
             continue;
         }
         let table = super::tables::table_by_id(tx, *table)?;
-        let all = match known.entry(table.tenant_id) {
-            Entry::Occupied(own) => own.into_mut(),
-            Entry::Vacant(own) => own.insert(child_tables(tx, table.tenant_id)?),
+        let all = match children_by_tenant.entry(table.tenant_id) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => entry.insert(child_tables(tx, table.tenant_id)?),
         };
-        let children = all.iter().filter(|own| is_joint && own.is_child_of(&table));
-        for key in [&table].into_iter().chain(children).map(|own| (own.id, *number)) {
+        let children = all.iter().filter(|child| is_joint && child.is_child_of(&table));
+        for key in [&table].into_iter().chain(children).map(|member| (member.id, *number)) {
             let Some(mut bucket) = tx.get::<Buckets>(&key)? else { continue };
             bucket.assigned = Some(*node);
             if bucket.owner.is_some_and(|owner| owner != *node) {

@@ -52,13 +52,13 @@ pub(super) fn withdraw(tx: &mut Tx<'_>, records: &RecordSet, released: &RecordSe
 
 /// Withdraws a connector's records from those of a table's streams that no other table reads.
 pub(super) fn withdraw_connector(tx: &mut Tx<'_>, table: &Table, connector: ConnectorId) -> Done {
-    let mut own = table.clone();
+    let mut narrowed = table.clone();
     for (_, other) in tx.scan::<Tables>(&(table.tenant_id, Layer::Silver))? {
         if other.buckets > 0 && other.id != table.id && !other.is_child_of(table) {
-            own.streams.retain(|stream| !other.streams.contains(stream));
+            narrowed.streams.retain(|stream| !other.streams.contains(stream));
         }
     }
-    let records = records_of(tx, &own, connector)?;
+    let records = records_of(tx, &narrowed, connector)?;
     withdraw(tx, &records, &RecordSet::default())
 }
 

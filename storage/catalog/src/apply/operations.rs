@@ -165,7 +165,7 @@ fn advance(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> D
             tx.put::<OperationRuns>(&(c.tenant, *run), &of)?;
         }
         Step::Withhold if operation.runs.is_empty() => open.withholds = true,
-        Step::Skip(held) => *operation = Operation::clone(held),
+        Step::Skip(skipped) => *operation = Operation::clone(skipped),
         Step::Commit(files) if operation.kind == OperationKind::Load => {
             operation.files.clone_from(files);
             operation.state = OperationState::Committed;

@@ -110,7 +110,7 @@ pub(super) fn request_if_missed(
         let is_missed = table.buckets > 0
             && table.streams.contains(&shard.stream)
             && !feeds.contains(&table.id);
-        let newer = table.pack.clone().filter(|own| is_missed && own != pack && is_pinned(own));
+        let newer = table.pack.clone().filter(|hash| is_missed && hash != pack && is_pinned(hash));
         let Some(newer) = newer else { continue };
         let mut request = follow_up_rebuild(newer, tx.now);
         if let Some(earlier) = table.pending_rebuild.take() {

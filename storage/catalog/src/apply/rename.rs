@@ -126,8 +126,8 @@ fn in_table(tx: &mut Tx<'_>, table: Table, rename: &TableRename) -> Done {
 /// A transaction holds the name of its table, and also writes the child tables.
 fn require_idle(tx: &Tx<'_>, table: &Table) -> Done {
     for ((tenant, name), _) in tx.scan::<OpenOperations>(&table.tenant_id)? {
-        let held = tx.get::<Tables>(&(tenant, Layer::Silver, name.clone()))?;
-        if held.is_some_and(|held| held.id == table.id || table.is_child_of(&held)) {
+        let occupant = tx.get::<Tables>(&(tenant, Layer::Silver, name.clone()))?;
+        if occupant.is_some_and(|occupant| occupant.id == table.id || table.is_child_of(&occupant)) {
             let message = format!("table {name} is being changed; try again when that has ended");
             return refuse(ErrorCode::Conflict, message);
         }

@@ -79,9 +79,9 @@ impl Slot {
         let reply = encode_value(result)?;
         match self {
             Self::Day(content_hash) => {
-                let made = (envelope.request.is_some() && result.is_ok())
+                let created = (envelope.request.is_some() && result.is_ok())
                     .then(|| CreatedObject { id: envelope.command.created_id(), at });
-                tx.put::<Answers>(&id, &Answer { content_hash, reply: reply.clone(), made })?;
+                tx.put::<Answers>(&id, &Answer { content_hash, reply: reply.clone(), made: created })?;
                 tx.put::<AnswerExpiry>(&((at + DAY_US) as u64, id), &())?;
             }
             Self::Recent(stamp) => {

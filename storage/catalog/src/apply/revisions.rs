@@ -43,8 +43,8 @@ fn check(
         is_guarded |= !preserves(&old, &new);
     }
     if is_guarded && open.failure.is_none() {
-        for own in children_of(tx, &table)?.iter().chain([&table]) {
-            for id in own.changes.into_iter().chain([own.id]) {
+        for member in children_of(tx, &table)?.iter().chain([&table]) {
+            for id in member.changes.into_iter().chain([member.id]) {
                 check_hold(hold_on(tx, &table_by_id(tx, id)?, true)?)?;
             }
         }
@@ -113,7 +113,7 @@ fn swapped_children(
     let all = children_of(tx, parent)?;
     let child = |swap: &RebuildCommand| match swap {
         RebuildCommand::Swap { commit, .. } => {
-            all.iter().find(|own| own.id == commit.table).cloned()
+            all.iter().find(|member| member.id == commit.table).cloned()
         }
         RebuildCommand::Stage(_) => None,
     };
@@ -165,7 +165,7 @@ pub(super) fn swap(
     for swap in [swap].into_iter().chain(child_swaps) {
         rebuilds::staged(tx, swap)?;
     }
-    let swapped = Vec::from_iter(children.iter().chain([&table]).map(|own| own.id));
+    let swapped = Vec::from_iter(children.iter().chain([&table]).map(|member| member.id));
     rebuild_other_readers(tx, &table, &swapped, &revision)?;
     if open.is_staged() && open.failure.is_none() || open.operation.kind == OperationKind::Replace {
         count_outcomes(tx, &table, &revision.operation, effect)?;

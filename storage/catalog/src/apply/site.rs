@@ -49,7 +49,7 @@ pub(super) fn apply(tx: &mut Tx<'_>, command: &SiteCommand) -> Result<Reply, App
         SiteCommand::Resume(_) if site.is_undecided() => {
             return Rejection::LakeUndecided.refuse(&[]);
         }
-        SiteCommand::Resume(one) => resume(tx, &mut site, |paused| paused.integration == *one)?,
+        SiteCommand::Resume(integration) => resume(tx, &mut site, |paused| paused.integration == *integration)?,
     }
     tx.put::<Sites>(&String::new(), &site)?;
     Ok(Reply::Done)
@@ -57,7 +57,7 @@ pub(super) fn apply(tx: &mut Tx<'_>, command: &SiteCommand) -> Result<Reply, App
 
 /// Replaces the older forms of a place, since a copy may later take a renamed directory's path.
 fn add(site: &mut Site, place: &Place) {
-    site.places.retain(|known| !known.matches(place));
+    site.places.retain(|listed| !listed.matches(place));
     site.places.push(place.clone());
 }
 
@@ -112,8 +112,8 @@ fn resume(
 ) -> Result<(), ApplyError> {
     for paused in site.paused.iter().filter(|paused| paused.was_active && is_chosen(paused)) {
         let Integration::Connector(tenant, id) = paused.integration else { continue };
-        let found = tx.get::<Connectors>(&(tenant, id))?;
-        if let Some(connector) = found.filter(|c| c.status == ConnectorStatus::Paused) {
+        let stored = tx.get::<Connectors>(&(tenant, id))?;
+        if let Some(connector) = stored.filter(|c| c.status == ConnectorStatus::Paused) {
             let active = Connector { status: ConnectorStatus::Active, ..connector };
             tx.put::<Connectors>(&(tenant, id), &active)?;
         }
@@ -138,8 +138,8 @@ pub(super) fn check_status(
     status: &ConnectorStatus,
 ) -> Result<(), ApplyError> {
     let mut site = current(tx)?;
-    let own = Integration::Connector(connector.tenant_id, connector.id);
-    let Some(paused) = site.paused.iter_mut().find(|paused| paused.integration == own) else {
+    let integration = Integration::Connector(connector.tenant_id, connector.id);
+    let Some(paused) = site.paused.iter_mut().find(|paused| paused.integration == integration) else {
         return Ok(());
     };
     if *status == ConnectorStatus::Active {

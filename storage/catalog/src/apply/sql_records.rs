@@ -45,12 +45,12 @@ pub(super) fn store(tx: &mut Tx<'_>, tenant: TenantId, change: &RecordChange) ->
 pub(super) fn put_back(tx: &mut Tx<'_>, deleted: &DeletedTable) -> Done {
     let table = &deleted.table;
     let tenant = deleted.table.tenant_id;
-    let Some(own) = &deleted.sql else { return Ok(()) };
+    let Some(sql_record) = &deleted.sql else { return Ok(()) };
     if !tx.has::<TableRecordVersions>(&tenant)? {
         return Ok(());
     }
     let key = table.name.clone();
-    let definition = own.definition.clone();
+    let definition = sql_record.definition.clone();
     let stored = vec![TableRecord { id: table.id, key, definition, version: 0 }];
     store(tx, tenant, &RecordChange { stored, redefines: true, ..RecordChange::default() })
 }

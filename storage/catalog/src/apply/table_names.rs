@@ -81,22 +81,22 @@ fn move_record<S: KeySpace>(tx: &mut Tx<'_>, from: &S::Key, to: &S::Key) -> Done
 /// Moves the snapshots to the new name. The old name keeps a record without a table, which makes
 /// the publisher remove it from the external catalog and empty the record's directory.
 fn move_publication(tx: &mut Tx<'_>, table: &Table, old: &TableName, new: &TableName) -> Done {
-    let Some(found) = tx.get::<Publications>(&old.key())? else { return Ok(()) };
-    let own = old.iceberg_directory(table);
-    let mut directory = found.directory.clone();
-    if found.table == table.id {
+    let Some(publication) = tx.get::<Publications>(&old.key())? else { return Ok(()) };
+    let default_directory = old.iceberg_directory(table);
+    let mut directory = publication.directory.clone();
+    if publication.table == table.id {
         if let Some(displaced) = tx.get::<Publications>(&new.key())? {
             directory = displaced.directory;
         }
         // A new revision is announced again.
-        let revision = if found.current.is_some() { tx.version } else { found.revision };
-        let moved = Publication { name: new.clone(), revision, ..found.clone() };
+        let revision = if publication.current.is_some() { tx.version } else { publication.revision };
+        let moved = Publication { name: new.clone(), revision, ..publication.clone() };
         tx.put::<Publications>(&new.key(), &moved)?;
     }
-    if directory == own {
+    if directory == default_directory {
         directory.push_str("/renamed");
     }
-    let left = Publication { table: TableId(uuid::Uuid::nil()), directory, ..found };
+    let left = Publication { table: TableId(uuid::Uuid::nil()), directory, ..publication };
     Ok(tx.put::<Publications>(&old.key(), &left)?)
 }
 
@@ -122,7 +122,7 @@ pub(super) fn remember(tx: &mut Tx<'_>, tenant: TenantId, of: Renamed<'_>, name:
     }
     let key = of.key(tenant);
     let mut names = tx.get::<FormerNames>(&key)?.unwrap_or_default();
-    if names.iter().all(|known| known != name) {
+    if names.iter().all(|listed| listed != name) {
         names.push(name.to_owned());
         tx.put::<FormerNames>(&key, &names)?;
     }

@@ -102,14 +102,14 @@ fn save_rules(deleted: &mut DeletedTable, mut all: AccessRules) {
     let schema = deleted.address().0.to_owned();
     let relation = deleted.address().1.to_owned();
     let table = &deleted.table;
-    let own = &mut deleted.rules;
+    let saved_rules = &mut deleted.rules;
     for grant in all.grants.iter().filter_map(|any| all.grant(&any.to, &on)) {
-        own.entry(&grant.to, &on).clone_from(&grant.privileges);
+        saved_rules.entry(&grant.to, &on).clone_from(&grant.privileges);
     }
-    own.row_security.extend(all.row_security.remove_entry(&name));
-    own.table_masks.extend(all.masks_on((&schema, &relation)).into_iter().cloned());
-    own.masks.extend(all.masks.into_iter().filter(|mask| mask.concerns(table)));
-    all.groups.retain(|_, group| group.preset.as_ref().is_some_and(|own| own.contains(&name)));
+    saved_rules.row_security.extend(all.row_security.remove_entry(&name));
+    saved_rules.table_masks.extend(all.masks_on((&schema, &relation)).into_iter().cloned());
+    saved_rules.masks.extend(all.masks.into_iter().filter(|mask| mask.concerns(table)));
+    all.groups.retain(|_, group| group.preset.as_ref().is_some_and(|preset| preset.contains(&name)));
     deleted.presets.extend(all.groups.into_keys());
 }
 
@@ -117,7 +117,7 @@ fn policy_inputs(
     tx: &Tx<'_>,
     deleted: &DeletedTable,
 ) -> Result<BTreeMap<String, TableId>, ApplyError> {
-    let policies = deleted.rules.row_security.values().flat_map(|own| own.policies.values());
+    let policies = deleted.rules.row_security.values().flat_map(|security| security.policies.values());
     let mut inputs = BTreeMap::new();
     for read in policies.filter_map(RowPolicy::bound).flat_map(|names| names.reads.keys()) {
         let Some(name) = read.strip_prefix("silver.") else { continue };
@@ -131,7 +131,7 @@ fn policy_inputs(
 fn check_policies(tx: &Tx<'_>, deleted: &mut DeletedTable) -> Done {
     let now = policy_inputs(tx, deleted)?;
     let is_changed = |read: &&String| now.get(*read) != deleted.policy_inputs.get(*read);
-    for policy in deleted.rules.row_security.values_mut().flat_map(|own| own.policies.values_mut())
+    for policy in deleted.rules.row_security.values_mut().flat_map(|security| security.policies.values_mut())
     {
         if let Some(read) = policy.bound().and_then(|names| names.reads.keys().find(is_changed)) {
             let cause = format!("{read} is no longer the table that it was written for");
@@ -147,12 +147,12 @@ fn return_rules(deleted: &DeletedTable, all: &mut AccessRules) {
     let grantees = all.grants.iter().chain(&deleted.rules.grants).map(|grant| grant.to.clone());
     let grantees: BTreeSet<Grantee> = grantees.collect();
     for to in grantees {
-        let mut own = held(&deleted.rules, &to, &on);
+        let mut saved_privileges = held(&deleted.rules, &to, &on);
         let now = held(all, &to, &on);
         // Outside Silver, grants stay under the name, where they may have been revoked.
-        own.retain(|privilege| deleted.table.layer == Layer::Silver || now.contains(privilege));
-        if own != now {
-            *all.entry(&to, &on) = own;
+        saved_privileges.retain(|privilege| deleted.table.layer == Layer::Silver || now.contains(privilege));
+        if saved_privileges != now {
+            *all.entry(&to, &on) = saved_privileges;
         }
     }
     if deleted.sql.is_some() || deleted.table.layer == Layer::Silver {
@@ -161,10 +161,10 @@ fn return_rules(deleted: &DeletedTable, all: &mut AccessRules) {
     // A Silver table returns with its own masks, in place of those that waited under its name.
     all.table_masks.retain(|mask| mask.schema != "silver" || mask.address() != deleted.address());
     let security = deleted.rules.row_security.get(&name);
-    if let Some(own) =
-        security.filter(|own| own.is_enabled || !all.row_security.contains_key(&name))
+    if let Some(saved_security) =
+        security.filter(|security| security.is_enabled || !all.row_security.contains_key(&name))
     {
-        all.row_security.insert(name, own.clone());
+        all.row_security.insert(name, saved_security.clone());
     }
     all.masks.extend(deleted.rules.masks.iter().cloned());
     all.table_masks.extend(deleted.rules.table_masks.iter().cloned());

@@ -28,8 +28,8 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
     }
     for name in &c.drops {
         if let Some(table) = tx.get::<Tables>(&(c.tenant, Layer::Gold, name.clone()))? {
-            if let Some(own) = c.deleted.get(name) {
-                undelete::delete(tx, c.tenant, table.id, undelete::Definition::Sql(own))?;
+            if let Some(definition) = c.deleted.get(name) {
+                undelete::delete(tx, c.tenant, table.id, undelete::Definition::Sql(definition))?;
                 continue;
             }
             match &table.pack {
@@ -39,9 +39,9 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
         }
     }
     let pinned = c.pack.as_ref().map(|pack| &pack.hash).or(c.replaces.as_ref());
-    let known = tx.get::<ViewVersions>(&c.tenant)?.unwrap_or_default();
+    let stored_versions = tx.get::<ViewVersions>(&c.tenant)?.unwrap_or_default();
     // This reads all Gold tables, which most changes of rows can skip.
-    let adds = c.pack.is_some() || c.tables.iter().any(|own| !known.contains(&own.pack.hash));
+    let adds = c.pack.is_some() || c.tables.iter().any(|table| !stored_versions.contains(&table.pack.hash));
     if let Some(pinned) = pinned.filter(|_| adds || !c.drops.is_empty()) {
         retain_recent(tx, c.tenant, pinned)?;
     }

@@ -60,8 +60,8 @@ fn keys_read(view: &View<'_>, command: &Command) -> Result<Vec<Vec<u8>>> {
     let either = |key: (TenantId, RunId)| [Runs::key(&key), PastRuns::key(&key)];
     Ok(match command {
         Command::StartRun { tenant, run, replay_of, .. } => {
-            let own = [Runs::key(&(*tenant, *run)), OperationRuns::key(&(*tenant, *run))];
-            replay_of.iter().flat_map(|id| either((*tenant, *id))).chain(own).collect()
+            let run_keys = [Runs::key(&(*tenant, *run)), OperationRuns::key(&(*tenant, *run))];
+            replay_of.iter().flat_map(|id| either((*tenant, *id))).chain(run_keys).collect()
         }
         Command::FinishRun { tenant, run, .. } => {
             let is_open = view.get::<Runs>(&(*tenant, *run))?.is_some_and(|run| !run.is_over());

@@ -258,13 +258,13 @@ mod tests {
         let newer =
             encode_value(&Newer { name: "a", inner: vec![Inner { count: 1, added: None }] })
                 .unwrap();
-        let known = Known { name: "a".into(), inner: vec![KnownInner { count: 1 }], since: 0 };
-        assert_eq!(decode_value::<Known>("a value", &newer).unwrap(), known);
+        let older = Known { name: "a".into(), inner: vec![KnownInner { count: 1 }], since: 0 };
+        assert_eq!(decode_value::<Known>("a value", &newer).unwrap(), older);
         let refusal = decode_strict::<Known>("a command", &newer).unwrap_err().to_string();
         assert!(refusal.contains("does not support field added"), "{refusal}");
         assert_eq!(
-            decode_strict::<Known>("a command", &encode_value(&known).unwrap()).unwrap(),
-            known
+            decode_strict::<Known>("a command", &encode_value(&older).unwrap()).unwrap(),
+            older
         );
     }
 

@@ -27,10 +27,10 @@ fn digest(fields: &impl Serialize) -> String {
 }
 
 macro_rules! tagged {
-    ($($record:ty: |$own:ident| $fields:expr;)+) => {
+    ($($record:ty: |$binding:ident| $fields:expr;)+) => {
         $(impl Tagged for $record {
             fn etag(&self) -> String {
-                let $own = self;
+                let $binding = self;
                 digest(&$fields)
             }
         })+

@@ -45,8 +45,8 @@ impl CatalogStore {
         let mut later = Days::new();
         self.count_entries(self.view(), tenant, (start, at), &mut days)?;
         self.count_entries(self.view(), tenant, (at + 1, start + DAY_US - 1), &mut later)?;
-        let found: u64 = days.values().chain(later.values()).map(|counts| counts.actions).sum();
-        Ok((found >= stored).then_some(days))
+        let counted: u64 = days.values().chain(later.values()).map(|counts| counts.actions).sum();
+        Ok((counted >= stored).then_some(days))
     }
 
     /// Counts the entries in an inclusive range of catalog times, renewing the view between slices.
@@ -90,9 +90,9 @@ impl View<'_> {
         before: u64,
         limit: usize,
     ) -> Result<Vec<AuditEntry>> {
-        let mut found = Vec::new();
+        let mut entries = Vec::new();
         let mut before = before;
-        while let (true, Some(to)) = (found.len() < limit, before.checked_sub(1)) {
+        while let (true, Some(to)) = (entries.len() < limit, before.checked_sub(1)) {
             let entry = match tenant {
                 Some(id) => match self.previous::<AuditOf>(&id, &(id, to))? {
                     Some(((_, at), ())) => self.get::<Audit>(&at)?.map(|entry| (at, entry)),
@@ -102,8 +102,8 @@ impl View<'_> {
             };
             let Some((at, entry)) = entry else { break };
             before = at;
-            found.push(entry);
+            entries.push(entry);
         }
-        Ok(found)
+        Ok(entries)
     }
 }

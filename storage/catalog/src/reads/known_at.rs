@@ -89,7 +89,7 @@ impl View<'_> {
                 return Ok(Err(Unknown { why: "a later pack version added the table", first }));
             }
         }
-        let mut next: Vec<u64> = events.next_rebuild(at).iter().map(|found| found.1).collect();
+        let mut next: Vec<u64> = events.next_rebuild(at).iter().map(|rebuild| rebuild.1).collect();
         for bucket in 0..table.buckets {
             let merges = self.bisect::<SilverCommits>(
                 |n| (table.id, bucket, CommitSeq(n)),
@@ -190,8 +190,8 @@ impl View<'_> {
     /// Returns the watermark of a bucket's last merge before an instant, or 0.
     pub fn merged_before(&self, table: &Table, bucket: u32, at: i64) -> Result<CommitSeq> {
         let key = |n| (table.id, bucket, CommitSeq(n));
-        let found = self.bisect::<SilverCommits>(key, |key| key.2.0, |c| c.committed_at >= at)?;
-        Ok(CommitSeq(found.before.map_or(0, |(seq, _)| seq)))
+        let boundary = self.bisect::<SilverCommits>(key, |key| key.2.0, |c| c.committed_at >= at)?;
+        Ok(CommitSeq(boundary.before.map_or(0, |(seq, _)| seq)))
     }
 
     /// Returns when the full lookup refresh that was requested at `requested` last changed rows.
@@ -217,8 +217,8 @@ impl View<'_> {
     /// Returns the version of the first lookup refresh after `at`.
     fn next_refresh(&self, table: &Table, bucket: u32, at: i64) -> Result<Option<u64>> {
         let key = |version| (table.id, bucket, version);
-        let found = self.bisect::<LookupCommits>(key, |key| key.2, |c| c.committed_at > at)?;
-        Ok(found.after.map(|(version, _)| version))
+        let boundary = self.bisect::<LookupCommits>(key, |key| key.2, |c| c.committed_at > at)?;
+        Ok(boundary.after.map(|(version, _)| version))
     }
 
     fn events(&self, table: &Table) -> Result<Events> {
@@ -233,7 +233,7 @@ impl View<'_> {
         number: impl Fn(&S::Key) -> u64,
         is_after: impl Fn(&S::Value) -> bool,
     ) -> Result<Boundary<S::Value>> {
-        let mut found = Boundary { before: None, after: None };
+        let mut boundary = Boundary { before: None, after: None };
         let mut low = 0;
         let mut high = u64::MAX;
         // Starting just after the archive keeps a search for a recent instant out of it.
@@ -244,14 +244,14 @@ impl View<'_> {
             match entry.map(|(key, value)| (number(&key), value)) {
                 Some(entry) if !is_after(&entry.1) => {
                     low = entry.0 + 1;
-                    found.before = Some(entry);
+                    boundary.before = Some(entry);
                 }
                 entry => {
                     high = middle;
-                    found.after = entry.or(found.after.take());
+                    boundary.after = entry.or(boundary.after.take());
                 }
             }
         }
-        Ok(found)
+        Ok(boundary)
     }
 }

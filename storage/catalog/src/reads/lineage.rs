@@ -183,7 +183,7 @@ impl View<'_> {
         for bucket in 0..table.buckets {
             let mut low = 0;
             let mut high = lowest.0;
-            let mut found = CommitSeq(0);
+            let mut merged_to = CommitSeq(0);
             // Most snapshots are recent, so the steps back from the newest commit start small.
             let mut step = 1u64;
             while low < high {
@@ -192,10 +192,10 @@ impl View<'_> {
                 let key = (table.id, bucket, CommitSeq(middle));
                 match self.previous::<SilverCommits>(&(table.id, bucket), &key)? {
                     Some((_, commit)) if commit.version > version => high = middle - 1,
-                    earlier => (low, found) = (middle, earlier.map_or(found, |(_, c)| c.to)),
+                    earlier => (low, merged_to) = (middle, earlier.map_or(merged_to, |(_, c)| c.to)),
                 }
             }
-            lowest = found;
+            lowest = merged_to;
         }
         Ok(lowest)
     }
@@ -233,12 +233,12 @@ impl View<'_> {
                     page.next = Some(Cursor(from.0, 0));
                     return Ok(page);
                 }
-                let found = self.between::<BronzeCommits>(&from, &last, room)?;
-                let Some((seq, _)) = found.last() else { break };
+                let commits = self.between::<BronzeCommits>(&from, &last, room)?;
+                let Some((seq, _)) = commits.last() else { break };
                 from = CommitSeq(seq.0 + 1);
-                looked += found.len();
+                looked += commits.len();
                 for (_, bronze) in
-                    found.into_iter().filter(|(_, bronze)| bronze.feeds.contains(table))
+                    commits.into_iter().filter(|(_, bronze)| bronze.feeds.contains(table))
                 {
                     page.edges
                         .push(LineageEdge { from: self.bronze_node(&bronze)?, to: to.clone() });
@@ -300,17 +300,17 @@ impl View<'_> {
                 continue;
             }
             let mut bucket = 0;
-            while let Some(((_, found, _), silver)) =
+            while let Some(((_, next_bucket, _), silver)) =
                 self.next::<SilverCommits>(table, &(*table, bucket, commit.seq))?
             {
                 // If the seek reached a later bucket, repeat it within that bucket.
-                if found == bucket && silver.from < commit.seq {
+                if next_bucket == bucket && silver.from < commit.seq {
                     edges.push(LineageEdge {
                         from: from.clone(),
                         to: self.silver_node(*table, bucket, &silver),
                     });
                 }
-                bucket = found.max(bucket + 1);
+                bucket = next_bucket.max(bucket + 1);
             }
         }
         Ok(EdgePage { edges, ..EdgePage::default() })
@@ -373,7 +373,7 @@ impl View<'_> {
                 let from = LineageNode::Gold { table: input.table, date };
                 page.edges.push(LineageEdge { from, to: to.clone() });
             }
-            let known = before
+            let covered = before
                 .iter()
                 .flat_map(|b| &b.inputs)
                 .find(|i| i.table == input.table)
@@ -390,7 +390,7 @@ impl View<'_> {
                 if place < at.0 {
                     continue;
                 }
-                let from = CommitSeq((known.0 + 1).max(if place == at.0 { at.1 } else { 0 }));
+                let from = CommitSeq((covered.0 + 1).max(if place == at.0 { at.1 } else { 0 }));
                 let left = limit - page.edges.len();
                 let first = (input.table, bucket, from);
                 let last = (input.table, bucket, input.watermark);

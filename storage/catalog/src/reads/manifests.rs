@@ -139,8 +139,8 @@ impl ManifestCache {
         store: &dyn ObjectStore,
         manifest: &Manifest,
     ) -> Result<Arc<Vec<FileEntry>>> {
-        if let Some(found) = self.0.get(&manifest.id) {
-            return Ok(found);
+        if let Some(cached) = self.0.get(&manifest.id) {
+            return Ok(cached);
         }
         let entries = Arc::new(load(store, manifest).await?);
         self.0.put(manifest.id, Arc::clone(&entries), entries.len());
@@ -207,7 +207,7 @@ impl BronzeLookup {
             for entry in cache.load(store, manifest).await?.iter() {
                 if let Some(at) = self.folded.iter().position(|id| *id == entry.file.id) {
                     self.folded.swap_remove(at);
-                    self.found.push(entry.clone());
+                    self.entries.push(entry.clone());
                 }
             }
         }
@@ -219,13 +219,13 @@ impl BronzeLookup {
         }
         let from = self.first;
         let to = self.first.saturating_add(self.count);
-        self.found.retain(|e| matches!(&e.range, FileRange::Offsets { first, count, .. } if *first < to && first + count > from));
-        self.found.sort_by_key(|e| match &e.range {
+        self.entries.retain(|e| matches!(&e.range, FileRange::Offsets { first, count, .. } if *first < to && first + count > from));
+        self.entries.sort_by_key(|e| match &e.range {
             FileRange::Offsets { first, .. } => *first,
             FileRange::Commit(seq) | FileRange::Watermark(seq) => seq.0,
             FileRange::Versions { first, .. } => *first,
         });
-        Ok(self.found)
+        Ok(self.entries)
     }
 }
 

@@ -65,7 +65,7 @@ pub struct BronzeLookup {
     /// Number of records.
     pub count: u64,
     /// Files that the catalog has, in offset order.
-    pub found: Vec<FileEntry>,
+    pub entries: Vec<FileEntry>,
     /// Files whose entries were folded into manifests.
     pub folded: Vec<FileId>,
     /// The manifests that may have them, oldest first.
@@ -147,12 +147,12 @@ impl View<'_> {
     pub fn replaced_shards(&self, id: ShardId) -> Result<Vec<Shard>> {
         let mut replaced = Vec::new();
         let Some(shard) = self.get::<Shards>(&id)? else { return Ok(replaced) };
-        let own = self.get::<Connectors>(&(shard.tenant_id, shard.connector_id))?;
-        let Some(own) = own.filter(|own| own.configured_scope().is_some()) else {
+        let connector = self.get::<Connectors>(&(shard.tenant_id, shard.connector_id))?;
+        let Some(connector) = connector.filter(|connector| connector.configured_scope().is_some()) else {
             return Ok(replaced);
         };
         for (_, old) in self.scan::<Connectors>(&shard.tenant_id)? {
-            if own.replaces(&old) {
+            if connector.replaces(&old) {
                 let shards = self.shards(shard.tenant_id, old.id, &shard.stream)?;
                 replaced.extend(shards.into_iter().filter(|old| old.key == shard.key));
             }
@@ -269,14 +269,14 @@ impl View<'_> {
         after: CommitSeq,
         limit: usize,
     ) -> Result<Vec<BronzeCommit>> {
-        let mut found = Vec::new();
+        let mut commits = Vec::new();
         let mut from = CommitSeq(after.0 + 1);
-        while found.len() < limit {
+        while commits.len() < limit {
             let Some(((_, seq), ())) = self.next::<Queue>(&table, &(table, from))? else { break };
-            found.push(self.bronze_commit(seq)?);
+            commits.push(self.bronze_commit(seq)?);
             from = CommitSeq(seq.0 + 1);
         }
-        Ok(found)
+        Ok(commits)
     }
 
     /// A Bronze commit.
@@ -304,8 +304,8 @@ impl View<'_> {
 
     /// Returns the commit that ingested a record, unless the record has expired or never existed.
     pub fn find_commit(&self, address: RecordAddress) -> Result<Option<BronzeCommit>> {
-        let found = self.previous::<Offsets>(&address.shard, &(address.shard, address.offset))?;
-        let Some((_, seq)) = found else { return Ok(None) };
+        let entry = self.previous::<Offsets>(&address.shard, &(address.shard, address.offset))?;
+        let Some((_, seq)) = entry else { return Ok(None) };
         Ok(self.get::<BronzeCommits>(&seq)?.filter(|commit| match commit.source {
             BronzeSource::Read { first_offset, count, .. } => address.offset < first_offset + count,
             BronzeSource::Replay { .. } => false,
@@ -329,7 +329,7 @@ impl View<'_> {
                     && *f < end
                     && f + c > at
                 {
-                    lookup.found.push(entry);
+                    lookup.entries.push(entry);
                 }
             }
             at = next;

@@ -59,7 +59,7 @@ impl View<'_> {
         name: &str,
         end: Option<u64>,
     ) -> Result<Option<u64>> {
-        let skipped = skipped(self.cluster()?.map_or(1, |own| own.incarnation));
+        let skipped = skipped(self.cluster()?.map_or(1, |cluster| cluster.incarnation));
         let end = end.unwrap_or(0);
         let recorded = self.get::<RowNumbers>(&slot(tenant, name))?.unwrap_or(0);
         // The files of earlier releases start at random, and are in no record.

@@ -49,14 +49,14 @@ impl View<'_> {
             Integration::Mail(tenant) => (tenant, Some("mail/server".to_owned())),
             Integration::Webhook(tenant, name) => (tenant, Some(format!("webhook/{name}"))),
             Integration::Connector(tenant, id) => {
-                let found = self.get::<Connectors>(&(*tenant, *id))?;
-                let found = found.filter(|c| !matches!(c.status, ConnectorStatus::Deleted { .. }));
-                (tenant, found.map(|connector| format!("connector/{}", connector.name)))
+                let stored = self.get::<Connectors>(&(*tenant, *id))?;
+                let live = stored.filter(|c| !matches!(c.status, ConnectorStatus::Deleted { .. }));
+                (tenant, live.map(|connector| format!("connector/{}", connector.name)))
             }
             Integration::Sink(tenant, id) => {
-                let found =
+                let entry =
                     self.scan::<Sinks>(tenant)?.into_iter().find(|(_, sink)| sink.id == *id);
-                (tenant, found.map(|(_, sink)| format!("sink/{}", sink.name)))
+                (tenant, entry.map(|(_, sink)| format!("sink/{}", sink.name)))
             }
         };
         Ok(self

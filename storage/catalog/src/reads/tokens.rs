@@ -23,13 +23,13 @@ pub fn of_user(
     tenant: TenantId,
     user: UserId,
 ) -> Result<Vec<(Token, TokenKind)>> {
-    let mut found = Vec::new();
+    let mut tokens = Vec::new();
     for (key, hash) in catalog.scan::<TokenIds>(&tenant)? {
         if let Some(token) = catalog.get::<Tokens>(&hash)?.filter(|t| t.user_id == user) {
-            found.push((token, detail(catalog, key)?.kind));
+            tokens.push((token, detail(catalog, key)?.kind));
         }
     }
-    Ok(found)
+    Ok(tokens)
 }
 
 /// Returns a token's descendants. With `only`, it follows no children of another kind.
@@ -38,16 +38,16 @@ pub fn descendants(
     root: TokenKey,
     only: Option<TokenKind>,
 ) -> Result<Vec<TokenKey>> {
-    let mut found = Vec::new();
+    let mut children = Vec::new();
     let mut parents = vec![root.1];
     while let Some(parent) = parents.pop() {
         for ((_, child), tenant) in catalog.scan::<TokenChildren>(&parent)? {
             let kind = detail(catalog, (tenant, child))?.kind;
             if only.is_none_or(|only| only == kind) {
-                found.push((tenant, child));
+                children.push((tenant, child));
                 parents.push(child);
             }
         }
     }
-    Ok(found)
+    Ok(children)
 }

@@ -22,20 +22,20 @@ pub fn named(catalog: &impl Read, tenant: TenantId, address: &str) -> Result<Opt
     if let Some(id) = catalog.get::<UserEmails>(&(address.to_owned(), tenant))? {
         return Ok(catalog.get::<Users>(&(tenant, id))?);
     }
-    let mut found = all(catalog, tenant)?;
-    found.retain(|user| user.is_known_as(address));
-    if let [first, second, ..] = found.as_slice() {
+    let mut matching = all(catalog, tenant)?;
+    matching.retain(|user| user.is_known_as(address));
+    if let [first, second, ..] = matching.as_slice() {
         return Err(invalid(format!(
             "both {} and {} have this address; use the exact spelling",
             first.email, second.email
         )));
     }
-    Ok(found.pop())
+    Ok(matching.pop())
 }
 
 /// Returns the users, other than `own`, who now have an address.
-pub fn others_with<'a>(users: &'a [User], address: &str, own: UserId) -> Vec<&'a User> {
-    users.iter().filter(|user| user.id != own && is_same_address(&user.email, address)).collect()
+pub fn others_with<'a>(users: &'a [User], address: &str, except: UserId) -> Vec<&'a User> {
+    users.iter().filter(|user| user.id != except && is_same_address(&user.email, address)).collect()
 }
 
 /// Returns whether a user is the only active administrator of their tenant.

@@ -54,7 +54,7 @@ impl DeletedTable {
     /// Returns the schema and the name that users know.
     pub fn address(&self) -> (&str, &str) {
         match &self.sql {
-            Some(own) => (own.schema.as_str(), own.name.as_str()),
+            Some(sql) => (sql.schema.as_str(), sql.name.as_str()),
             None => (self.table.layer.as_str(), self.table.name.as_str()),
         }
     }

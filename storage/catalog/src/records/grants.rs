@@ -205,8 +205,8 @@ impl AccessRules {
     /// Returns the titles of the bound policies that match, given their table and their names.
     pub fn policies_where(&self, matches: impl Fn(&str, &BoundNames) -> bool) -> Vec<String> {
         let mut titles = Vec::new();
-        for (table, own) in &self.row_security {
-            for (name, policy) in &own.policies {
+        for (table, security) in &self.row_security {
+            for (name, policy) in &security.policies {
                 if policy.bound().is_some_and(|names| matches(table, names)) {
                     titles.push(policy_title(table, name));
                 }

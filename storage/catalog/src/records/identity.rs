@@ -21,7 +21,7 @@ pub fn is_same_address(a: &str, b: &str) -> bool {
 impl User {
     /// Returns whether this is the user's address or a former one.
     pub fn is_known_as(&self, address: &str) -> bool {
-        self.former_emails.iter().chain([&self.email]).any(|own| is_same_address(own, address))
+        self.former_emails.iter().chain([&self.email]).any(|email| is_same_address(email, address))
     }
 
     /// Returns whether the user is an administrator and is not suspended.
@@ -130,7 +130,7 @@ impl IdentityProvider {
     /// Returns whether an account is within the domains, given its address and its claim `hd`.
     pub fn admits_domain(&self, email: &str, hosted_domain: Option<&str>) -> bool {
         let domains = &self.options.domains;
-        let is_listed = |domain: &str| domains.iter().any(|own| is_same_address(own, domain));
+        let is_listed = |domain: &str| domains.iter().any(|listed| is_same_address(listed, domain));
         // A private Google account can have a company's address, and keeps it after its owner leaves.
         let is_managed = hosted_domain.map_or(self.issuer != GOOGLE_ISSUERS[0], is_listed);
         domains.is_empty() || is_managed && email.split_once('@').is_some_and(|(_, d)| is_listed(d))
@@ -168,9 +168,9 @@ pub struct AccountDetail {
 impl ExternalAccount {
     /// Returns whether this stored account is the one that signs in.
     pub fn matches(&self, new: &Self) -> bool {
-        let own = &self.detail;
+        let detail = &self.detail;
         let id = &new.detail.object_id;
-        let has_moved = own.is_from_former_client && id.is_some() && own.object_id == *id;
+        let has_moved = detail.is_from_former_client && id.is_some() && detail.object_id == *id;
         self.issuer == new.issuer && (self.subject == new.subject || has_moved)
     }
 

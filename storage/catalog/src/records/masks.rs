@@ -89,13 +89,13 @@ impl ColumnMask {
         let lacks = |entity: &Entity, field: &FieldDef| {
             marks::source_path(field).is_some_and(|path| {
                 let mut paths = entity.fields().iter().filter_map(marks::source_path);
-                !paths.any(|own| marks::overlap(own, path))
-                    && entity.fields().iter().all(|own| own.name != field.name)
+                !paths.any(|marked| marks::overlap(marked, path))
+                    && entity.fields().iter().all(|listed| listed.name != field.name)
             })
         };
         for table in tables.iter().copied() {
             let both = [&old, &new]
-                .map(|pack| pack.entities().iter().find(|own| own.table() == table.name));
+                .map(|pack| pack.entities().iter().find(|entity| entity.table() == table.name));
             let [Some(was), Some(now)] = both else { continue };
             let is_masked = |field: &FieldDef| {
                 field.pii || masks.iter().any(|mask| mask.is_on(table.id, &field.name, None))
@@ -140,8 +140,8 @@ impl ColumnMask {
 
     /// Returns whether a path reads the masked field, or a part of it.
     pub fn overlaps(&self, path: &Path) -> bool {
-        let own = self.path.as_deref().map(Path::parse);
-        own.is_some_and(|own| own.map_or(true, |own| marks::overlap(&own, path)))
+        let mask_path = self.path.as_deref().map(Path::parse);
+        mask_path.is_some_and(|parsed| parsed.map_or(true, |parsed| marks::overlap(&parsed, path)))
     }
 }
 
@@ -153,20 +153,20 @@ fn columns(entity: &Entity) -> impl Iterator<Item = &FieldDef> {
 impl AccessRules {
     /// Keeps the masks of a Silver table that is dropped, and the marks of its pack, under its name.
     pub(crate) fn vacate_masks(&mut self, table: &Table, entity: Option<&Entity>) {
-        let own = self.masks.iter().filter(|mask| mask.table == Some(table.id));
-        let mut masked: BTreeSet<String> = own.map(|mask| mask.column.clone()).collect();
-        let mut known = BTreeSet::new();
+        let table_masks = self.masks.iter().filter(|mask| mask.table == Some(table.id));
+        let mut masked: BTreeSet<String> = table_masks.map(|mask| mask.column.clone()).collect();
+        let mut field_names = BTreeSet::new();
         for field in entity.into_iter().flat_map(columns) {
             let is_copy = marks::source_path(field).is_some_and(|path| {
                 self.masks.iter().any(|mask| mask.concerns(table) && mask.overlaps(path))
             });
             masked.extend((field.pii || is_copy).then(|| field.name.clone()));
-            known.insert(field.name.clone());
+            field_names.insert(field.name.clone());
         }
         let address = ("silver", table.name.as_str());
         self.table_masks.extend(masked.iter().map(|column| ColumnName::new(address, column)));
-        if !masked.is_disjoint(&known) {
-            let exposure = Exposure { columns: known, ..Exposure::default() };
+        if !masked.is_disjoint(&field_names) {
+            let exposure = Exposure { columns: field_names, ..Exposure::default() };
             let holder = FormerHolder { exposure, renamed_to: None };
             self.vacated.insert(format!("silver.{}", table.name), holder);
         }
@@ -179,12 +179,12 @@ impl AccessRules {
         let waiting = self.masks_on(address).into_iter().map(|mask| mask.column.clone());
         let waiting: BTreeSet<String> = waiting.collect();
         let former = self.vacated.remove(&format!("silver.{}", table.name));
-        let known = former.map(|former| former.exposure.columns).unwrap_or_default();
+        let former_columns = former.map(|former| former.exposure.columns).unwrap_or_default();
         let has_lost =
-            waiting.intersection(&known).any(|name| columns(entity).all(|own| own.name != *name));
+            waiting.intersection(&former_columns).any(|name| columns(entity).all(|column| column.name != *name));
         for field in columns(entity) {
             let is_named = self.table_masks.remove(&ColumnName::new(address, &field.name));
-            let may_be_renamed = has_lost && !known.contains(&field.name);
+            let may_be_renamed = has_lost && !former_columns.contains(&field.name);
             // The pack's own mark lasts as long as a mask.
             if (is_named || may_be_renamed) && !field.pii {
                 self.masks.insert(ColumnMask::new(Some(table), entity, field));

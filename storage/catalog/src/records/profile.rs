@@ -89,16 +89,16 @@ impl EntityProfile {
         }
         for (column, more) in &other.magnitudes {
             if self.magnitudes.len() < MAX_AMOUNTS || self.magnitudes.contains_key(column) {
-                let own = self.magnitudes.entry(column.clone()).or_default();
-                *own = Magnitude { count: own.count + more.count, sum: own.sum + more.sum };
+                let total = self.magnitudes.entry(column.clone()).or_default();
+                *total = Magnitude { count: total.count + more.count, sum: total.sum + more.sum };
             }
         }
         for (column, values) in &other.values {
             if self.values.len() < MAX_ENUMS || self.values.contains_key(column) {
-                let own = self.values.entry(column.clone()).or_default();
-                values.seen.iter().for_each(|v| own.insert(v));
+                let distinct = self.values.entry(column.clone()).or_default();
+                values.seen.iter().for_each(|v| distinct.insert(v));
                 if values.many {
-                    *own = Distinct { many: true, ..Distinct::default() };
+                    *distinct = Distinct { many: true, ..Distinct::default() };
                 }
             }
         }

@@ -87,14 +87,14 @@ impl AccessRules {
     /// Applies the changes of one commit. A former name keeps its mask, for the earlier copies.
     pub fn follow_masks(&mut self, succession: &MaskSuccession) {
         self.table_masks.extend(succession.adopted.iter().cloned());
-        let masked = succession.renamed.iter().filter(|own| self.table_masks.contains(&own.from));
-        let names = Vec::from_iter(masked.map(|own| own.to.clone()));
+        let masked = succession.renamed.iter().filter(|rename| self.table_masks.contains(&rename.from));
+        let names = Vec::from_iter(masked.map(|rename| rename.to.clone()));
         self.table_masks.extend(names);
     }
 
     /// Returns the masked columns under a table's schema and name.
     pub fn masks_on(&self, address: (&str, &str)) -> Vec<&ColumnName> {
         let from = self.table_masks.range(ColumnName::new(address, "")..);
-        from.take_while(|own| own.address() == address).collect()
+        from.take_while(|entry| entry.address() == address).collect()
     }
 }

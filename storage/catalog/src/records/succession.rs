@@ -144,10 +144,10 @@ impl AccessRules {
             }
         }
         for holder in self.vacated.values_mut() {
-            let own = changes
+            let matching = changes
                 .iter()
                 .filter(|c| c.from.is_some() && c.qualified_from() == holder.renamed_to);
-            if let Some(name) = own.map(NameChange::qualified_to).max() {
+            if let Some(name) = matching.map(NameChange::qualified_to).max() {
                 holder.renamed_to = name;
             }
         }
@@ -155,9 +155,9 @@ impl AccessRules {
             let Some(to) = to else { continue };
             let key = format!("{schema}.{to}");
             let on = Securable::Table(schema.clone(), to.clone());
-            let own = change.qualified_from().and_then(|from| before.row_security.get(&from));
+            let security = change.qualified_from().and_then(|from| before.row_security.get(&from));
             let fits =
-                |old: &Exposure| exposure.is_within(old) && own.is_none_or(|own| !own.is_enabled);
+                |old: &Exposure| exposure.is_within(old) && security.is_none_or(|security| !security.is_enabled);
             match self.vacated.remove(&key) {
                 // A relation that returns brings its present rules.
                 Some(old) if from.is_some() && old.renamed_to.as_ref() == Some(&key) => {
@@ -172,31 +172,31 @@ impl AccessRules {
                 // It keeps the default privileges of its former schema, and gains no others.
                 let former = Securable::Table(from_schema.to_owned(), from.to_owned());
                 let defaults =
-                    [from_schema, schema].map(|own| Securable::NewTables(own.to_owned()));
+                    [from_schema, schema].map(|schema_name| Securable::NewTables(schema_name.to_owned()));
                 for default in before.grants.iter().filter(|grant| defaults.contains(&grant.on)) {
-                    let held = before.grant(&default.to, &former).map(|own| own.privileges.clone());
-                    *self.entry(&default.to, &on) = held.unwrap_or_default();
+                    let former_privileges = before.grant(&default.to, &former).map(|grant| grant.privileges.clone());
+                    *self.entry(&default.to, &on) = former_privileges.unwrap_or_default();
                 }
             }
             for grant in before.grants_on(from_schema, from) {
                 *self.entry(&grant.to, &on) = grant.privileges;
             }
-            if let Some(own) =
-                own.filter(|own| own.is_enabled || !self.row_security.contains_key(&key))
+            if let Some(inherited) =
+                security.filter(|security| security.is_enabled || !self.row_security.contains_key(&key))
             {
-                self.row_security.insert(key, own.clone());
+                self.row_security.insert(key, inherited.clone());
             }
         }
     }
 
     /// Gives a new Silver table the policies and revocations of one that has the same rows.
     pub(crate) fn copy_limits(&mut self, from: &str, to: &str) {
-        if let Some(own) = self.row_security.get(&format!("silver.{from}")).cloned() {
-            self.row_security.entry(format!("silver.{to}")).or_insert(own);
+        if let Some(security) = self.row_security.get(&format!("silver.{from}")).cloned() {
+            self.row_security.entry(format!("silver.{to}")).or_insert(security);
         }
         let on = Securable::Table("silver".to_owned(), to.to_owned());
         for grant in self.grants_on("silver", from) {
-            self.entry(&grant.to, &on).retain(|own| grant.privileges.contains(own));
+            self.entry(&grant.to, &on).retain(|privilege| grant.privileges.contains(privilege));
         }
     }
 
@@ -207,8 +207,8 @@ impl AccessRules {
             let kept = default.map(|default| &default.privileges & &privileges);
             *self.entry(&to, &on) = kept.unwrap_or_default();
         }
-        let own = self.row_security.get_mut(&format!("{schema}.{name}"));
-        for policy in own.into_iter().flat_map(|own| own.policies.values_mut()) {
+        let security = self.row_security.get_mut(&format!("{schema}.{name}"));
+        for policy in security.into_iter().flat_map(|security| security.policies.values_mut()) {
             let cause = "it was written for an earlier relation of this name";
             policy.binding = Some(PolicyBinding::Failed(cause.to_owned()));
         }

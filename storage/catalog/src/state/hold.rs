@@ -44,9 +44,9 @@ impl Hold {
     pub(crate) fn acquire(gate: &'static RwLock<()>) -> Rc<Self> {
         HOLDS.with_borrow_mut(|holds| {
             holds.retain(|hold| hold.strong_count() > 0);
-            let held =
+            let existing =
                 holds.iter().filter_map(rc::Weak::upgrade).find(|h| std::ptr::eq(h.gate, gate));
-            held.unwrap_or_else(|| {
+            existing.unwrap_or_else(|| {
                 let guard = RefCell::new(Some(gate.read()));
                 let hold = Rc::new(Self { gate, guard, saved: OnceCell::new() });
                 holds.push(Rc::downgrade(&hold));

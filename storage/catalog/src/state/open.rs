@@ -66,11 +66,11 @@ fn open_checked(dir: &Path, cache_bytes: u64, expected: &[u8]) -> Result<Opened>
             let (k, v) = pair.map_err(sled_error)?;
             tally.add(&k, &v);
         }
-        let found = match expected.starts_with(MARKER_1.as_bytes()) {
+        let stored_marker = match expected.starts_with(MARKER_1.as_bytes()) {
             true => marker_1(&tree, applied.as_deref())?,
             false => marker_text(tally, applied.as_deref()),
         };
-        if found.as_bytes() != expected {
+        if stored_marker.as_bytes() != expected {
             return Err(StorageError::corrupt(
                 "the catalog state",
                 "it does not match the clean shutdown marker",

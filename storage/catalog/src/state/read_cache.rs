@@ -40,8 +40,8 @@ impl<K: Eq + Hash, V: Clone> ReadCache<K, V> {
                 kept.version = version;
                 kept.values.clear();
             }
-            if let Some(known) = kept.values.get(&key) {
-                return Ok(Some(known.clone()));
+            if let Some(cached) = kept.values.get(&key) {
+                return Ok(Some(cached.clone()));
             }
         }
         let value = read()?;

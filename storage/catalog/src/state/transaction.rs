@@ -213,12 +213,12 @@ impl Read for Tx<'_> {
                     at = k;
                     at.push(0);
                 }
-                found => break found,
+                visible => break visible,
             }
         };
         let mut first = stored;
         for (layer, hidden_by) in [(&self.current, None), (&self.overlay, Some(&self.current))] {
-            let found = layer
+            let layer_first = layer
                 .range(from.to_vec()..)
                 .take_while(|(k, _)| k.as_slice() <= to)
                 .find_map(|(k, v)| match v {
@@ -227,10 +227,10 @@ impl Read for Tx<'_> {
                     }
                     _ => None,
                 });
-            if let Some(found) = found
-                && first.as_ref().is_none_or(|f| found.0 < f.0)
+            if let Some(entry) = layer_first
+                && first.as_ref().is_none_or(|f| entry.0 < f.0)
             {
-                first = Some(found);
+                first = Some(entry);
             }
         }
         Ok(first)

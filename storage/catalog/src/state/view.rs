@@ -86,7 +86,7 @@ impl Read for View<'_> {
             None if self.reaches_archive(key) => {
                 Ok(self.archived_range(key, key, 1)?.pop().map(|(_, value)| value))
             }
-            found => Ok(found),
+            stored => Ok(stored),
         }
     }
 

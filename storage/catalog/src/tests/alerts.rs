@@ -54,13 +54,13 @@ fn a_tenant_keeps_its_newest_ten_thousand_alerts() {
     let other = TenantId(id(0x99));
     w.done(Command::RaiseAlert(Alert::new(other, "k", "of another tenant", "m")));
     for entry in 0..10 {
-        let one = |n: u32| {
+        let envelope = |n: u32| {
             Envelope::new(
                 "node",
                 Command::RaiseAlert(Alert::new(tenant(), "k", n.to_string(), "m")),
             )
         };
-        w.apply((0..1_005).map(|n| encode_command(&one(entry * 1_005 + n)).unwrap()).collect());
+        w.apply((0..1_005).map(|n| encode_command(&envelope(entry * 1_005 + n)).unwrap()).collect());
     }
     let view = w.store.view();
     let kept = view.scan::<Alerts>(&tenant()).unwrap();
@@ -95,15 +95,15 @@ fn a_broken_connector_raises_one_alert_with_reason_and_remedy() {
     let broken = || ConnectorStatus::Broken { reason: "no such directory: /data".into(), since: 0 };
     w.done(set(broken()));
     w.done(set(broken()));
-    let found: Vec<Alert> =
+    let alerts: Vec<Alert> =
         w.store.view().scan::<Alerts>(&tenant()).unwrap().into_iter().map(|(_, a)| a).collect();
-    assert_eq!(found.len(), 1);
+    assert_eq!(alerts.len(), 1);
     assert_eq!(
-        (found[0].kind.as_str(), found[0].connector, found[0].at),
+        (alerts[0].kind.as_str(), alerts[0].connector, alerts[0].at),
         ("connector_broken", Some(connector()), w.now - 1_000)
     );
     assert_eq!(
-        found[0].message,
+        alerts[0].message,
         "connector \"c\" is broken and does not run: no such directory: /data. Mend the cause, then `lakewright connector clear-broken c`"
     );
     w.done(set(ConnectorStatus::Active));
@@ -130,10 +130,10 @@ fn a_failed_run_atomically_marks_its_connector_broken() {
         record.status,
         ConnectorStatus::Broken { reason: "the source is gone".into(), since: w.now }
     );
-    let found: Vec<Alert> =
+    let alerts: Vec<Alert> =
         w.store.view().scan::<Alerts>(&tenant()).unwrap().into_iter().map(|(_, a)| a).collect();
     assert_eq!(
-        (found.len(), found[0].kind.as_str(), found[0].run),
+        (alerts.len(), alerts[0].kind.as_str(), alerts[0].run),
         (1, "connector_broken", Some(run))
     );
 }

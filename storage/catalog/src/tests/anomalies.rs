@@ -51,15 +51,15 @@ fn an_anomalous_run_raises_one_alert_per_kind() {
     run(&mut w, 120, 2, "won", RunStatus::Settling);
     assert!(alerts(&w).is_empty());
     let odd = run(&mut w, 1_000, 400, "lost", RunStatus::Settling);
-    let found = alerts(&w);
-    let kinds: Vec<&str> = found.iter().map(|a| a.kind.as_str()).collect();
+    let raised = alerts(&w);
+    let kinds: Vec<&str> = raised.iter().map(|a| a.kind.as_str()).collect();
     assert_eq!(kinds, ["anomaly_volume", "anomaly_nulls", "anomaly_values"]);
     assert!(
-        found.iter().all(|a| (a.run, a.connector, a.subject.as_str())
+        raised.iter().all(|a| (a.run, a.connector, a.subject.as_str())
             == (Some(odd), Some(connector()), "c/thing"))
     );
     let prefix = format!("run {odd} of c/s is unlike the last ones for thing: ");
-    let texts: Vec<&str> = found.iter().map(|a| a.message.strip_prefix(&prefix).unwrap()).collect();
+    let texts: Vec<&str> = raised.iter().map(|a| a.message.strip_prefix(&prefix).unwrap()).collect();
     assert_eq!(
         texts,
         [
@@ -82,9 +82,9 @@ fn empty_runs_are_checked_and_failed_runs_are_not() {
     assert!(alerts(&w).is_empty());
     assert!(w.store.view().all::<RunProfiles>().unwrap().is_empty());
     let empty = run(&mut w, 0, 0, "", RunStatus::Settling);
-    let found = alerts(&w);
+    let raised = alerts(&w);
     assert_eq!(
-        (found.len(), found[0].kind.as_str(), found[0].run),
+        (raised.len(), raised[0].kind.as_str(), raised[0].run),
         (1, "anomaly_volume", Some(empty))
     );
     let history =

@@ -119,9 +119,9 @@ fn repacking_preserves_snapshots_and_the_table_version() {
         (versions[3], vec![(versions[4], versions[4])]),
         (versions[4], vec![]),
     ] {
-        let mut found = news(since);
-        found.sort_unstable();
-        assert_eq!(found, expected, "since {since}");
+        let mut actual = news(since);
+        actual.sort_unstable();
+        assert_eq!(actual, expected, "since {since}");
     }
     assert_eq!(w.store.view().all::<Dropped>().unwrap().len(), 3);
 }

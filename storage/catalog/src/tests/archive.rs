@@ -111,14 +111,14 @@ impl Twins {
             let all = plain.raw_scan(&prefix).unwrap();
             assert_eq!(copy.raw_scan(&prefix).unwrap(), all, "{name}");
             for key in all.into_iter().flat_map(|(key, _)| [below(key.clone()), key]) {
-                let [expected, found] = [&plain, &copy].map(|view| {
+                let [expected, actual] = [&plain, &copy].map(|view| {
                     (
                         view.raw(&key).unwrap(),
                         view.raw_range(&key, &end, 3).unwrap(),
                         view.raw_last(&prefix, &key).unwrap(),
                     )
                 });
-                assert_eq!(found, expected, "{name}");
+                assert_eq!(actual, expected, "{name}");
             }
         }
     }
@@ -158,8 +158,8 @@ impl Twins {
     }
 
     fn objects(&self) -> Vec<std::path::PathBuf> {
-        let found = std::fs::read_dir(self.lake.path().join(archive::ROOT));
-        found.into_iter().flatten().map(|entry| entry.unwrap().path()).collect()
+        let entries = std::fs::read_dir(self.lake.path().join(archive::ROOT));
+        entries.into_iter().flatten().map(|entry| entry.unwrap().path()).collect()
     }
 }
 
@@ -287,9 +287,9 @@ fn two_archivers_at_once_lose_nothing() {
     let mut t = Twins::new(4);
     (0..10).for_each(|_| t.ingest(RunStatus::Settling, true));
     t.follow();
-    let mut one = Archiver::new(1);
+    let mut archiver = Archiver::new(1);
     let mut other = Archiver::new(2);
-    let both = futures::future::join(one.pass(&t.catalog), other.pass(&t.catalog));
+    let both = futures::future::join(archiver.pass(&t.catalog), other.pass(&t.catalog));
     for result in <[_; 2]>::from(t.runtime.block_on(both)) {
         assert!(result.err().is_none_or(|e| e.code == ErrorCode::Conflict));
     }

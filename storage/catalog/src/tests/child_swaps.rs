@@ -78,18 +78,18 @@ fn emptied(w: &World, of: TableId) -> RebuildCommand {
 fn a_parent_and_its_child_are_swapped_together_or_not_at_all() {
     let mut w = revising(LEVEL);
     let parent = emptied(&w, silver());
-    let own = emptied(&w, child());
+    let child_rebuild = emptied(&w, child());
     let both =
-        |own| step(OperationStep::SwapWithChildren(parent.clone(), Effect::default(), vec![own]));
-    assert_eq!(w.refused(Command::Rebuild(own.clone())), ErrorCode::Conflict);
-    let mut fenced = own.clone();
+        |child_rebuild| step(OperationStep::SwapWithChildren(parent.clone(), Effect::default(), vec![child_rebuild]));
+    assert_eq!(w.refused(Command::Rebuild(child_rebuild.clone())), ErrorCode::Conflict);
+    let mut fenced = child_rebuild.clone();
     if let RebuildCommand::Swap { commit, .. } = &mut fenced {
         commit.epoch = ShardEpoch(0);
     }
     assert_eq!(w.refused(both(fenced)), ErrorCode::Fenced);
     assert_eq!(w.refused(both(parent.clone())), ErrorCode::Conflict, "it is not its own child");
     assert_eq!(table(&w, silver()).rows, 10);
-    w.done(both(own));
+    w.done(both(child_rebuild));
     let [parent, child] = [silver(), child()].map(|id| table(&w, id));
     assert_eq!((parent.rows, parent.version), (0, child.version));
     assert_eq!((parent.pending_rebuild, child.pending_rebuild), (None, None));

@@ -405,10 +405,10 @@ fn retries_return_the_original_response_for_a_day() {
 fn a_retried_request_creates_nothing() {
     let mut w = World::new();
     let asked = |w: &mut World, mark: u8| {
-        let made = Tenant { id: TenantId(w.fresh()), ..a_tenant(TENANT, "globex") };
-        let command = Command::CreateTenant { tenant: made.clone(), tables: vec![] };
+        let globex = Tenant { id: TenantId(w.fresh()), ..a_tenant(TENANT, "globex") };
+        let command = Command::CreateTenant { tenant: globex.clone(), tables: vec![] };
         (
-            made.id,
+            globex.id,
             Envelope {
                 id: CommandId(id(7)),
                 request: Some([mark; 32]),

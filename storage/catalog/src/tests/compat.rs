@@ -239,7 +239,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.push(compat_samples::command("NoteLineage-test-of", Command::NoteLineage(tenant(), test)));
     out.extend(compat_samples::migrations());
     for Space { prefix, name, .. } in SPACES.iter() {
-        if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
+        if out.iter().any(|(listed, _)| listed.strip_prefix("space-") == Some(*name)) {
             continue;
         }
         let pairs = w.store.view().raw_scan(&[*prefix]).unwrap();
@@ -275,10 +275,10 @@ fn today() -> Vec<(String, Vec<u8>)> {
     let waits = Some(RunWaits { shard: ShardId(1), why: "w".into(), since: 1 });
     let (_, run) = w.store.view().all::<Runs>().unwrap().remove(0);
     out.push(("space-runs-waiting".to_owned(), Runs::encode(&Run { waits, ..run }).unwrap()));
-    let made = Some(CreatedObject { id: "i".into(), at: 1 });
+    let created = Some(CreatedObject { id: "i".into(), at: 1 });
     out.push((
         "space-answers-made".to_owned(),
-        Answers::encode(&Answer { content_hash: [7; 32], reply: vec![1], made }).unwrap(),
+        Answers::encode(&Answer { content_hash: [7; 32], reply: vec![1], made: created }).unwrap(),
     ));
     let mut export = Vec::new();
     w.store.export(&mut export).unwrap();

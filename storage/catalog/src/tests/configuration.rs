@@ -67,9 +67,9 @@ fn the_lock_has_one_holder_until_it_is_released_or_expires() {
     assert!(lock(&mut w, 2));
 
     edit(&w, |tx| {
-        let mut held = tx.get::<ConfigurationLocks>(&tenant()).unwrap().unwrap();
-        held.renewed_at -= ConfigurationLock::LIFETIME_US;
-        tx.put::<ConfigurationLocks>(&tenant(), &held).unwrap();
+        let mut stored_lock = tx.get::<ConfigurationLocks>(&tenant()).unwrap().unwrap();
+        stored_lock.renewed_at -= ConfigurationLock::LIFETIME_US;
+        tx.put::<ConfigurationLocks>(&tenant(), &stored_lock).unwrap();
     });
     assert!(lock(&mut w, 1) && !lock(&mut w, 2));
 }

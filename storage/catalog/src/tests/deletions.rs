@@ -104,14 +104,14 @@ fn records_of_a_deleted_run_can_be_replayed() {
 #[test]
 fn only_unused_pack_versions_can_be_deleted() {
     let mut w = World::new();
-    let own = Pack { tenants: [tenant()].into(), ..pack() };
-    let old = own.hash.clone();
-    w.done(Command::PutPack(own.clone()));
+    let private_pack = Pack { tenants: [tenant()].into(), ..pack() };
+    let old = private_pack.hash.clone();
+    w.done(Command::PutPack(private_pack.clone()));
     let go = |hash: &str| delete(Deletion::Pack(hash.to_owned()));
     assert_eq!(w.refused(go(&old)), ErrorCode::Conflict, "it is pinned");
     let (run, shard) = w.start_run();
     let epoch = w.claim(shard);
-    w.done(Command::PutPack(Pack { hash: "p2".into(), ..own }));
+    w.done(Command::PutPack(Pack { hash: "p2".into(), ..private_pack }));
     w.done(Command::PinPack { tenant: tenant(), hash: "p2".into(), tables: silver_specs() });
     w.done(go(&old));
     assert_eq!(w.refused(go(&old)), ErrorCode::NotFound);
@@ -150,11 +150,11 @@ fn only_unreferenced_tables_can_be_deleted() {
     w.done(go(silver()));
     assert!(w.store.view().table(silver()).is_err());
     // The table's record is kept until its files are deleted.
-    let known = |w: &World| w.store.view().get::<DroppedTables>(&silver()).unwrap().is_some();
+    let is_listed = |w: &World| w.store.view().get::<DroppedTables>(&silver()).unwrap().is_some();
     w.done(Command::EraseTable { table: silver(), is_gone: true });
-    assert!(known(&w) && !w.store.view().has_table_records(silver()).unwrap());
+    assert!(is_listed(&w) && !w.store.view().has_table_records(silver()).unwrap());
     w.done(Command::EraseTable { table: silver(), is_gone: true });
-    assert!(!known(&w));
+    assert!(!is_listed(&w));
     invariants::check_all(&w.store.view()).unwrap();
 }
 
@@ -208,7 +208,7 @@ fn nothing_is_left_of_a_deleted_tenant() {
     // Cleanup completes only when a pass finds nothing after the grace period.
     let erasure = |w: &World| w.store.view().get::<Erasures>(&tenant()).unwrap().unwrap();
     let look =
-        |found| Command::Erased { tenant: tenant(), found, objects: found, bytes: 10 * found };
+        |count| Command::Erased { tenant: tenant(), found: count, objects: count, bytes: 10 * count };
     w.done(look(7));
     w.done(look(0));
     assert!(erasure(&w).gone_at.is_none() && !erasure(&w).is_due(w.now));
@@ -243,8 +243,8 @@ fn the_last_administrator_cannot_be_deleted() {
 fn the_token_limit_error_names_the_remedy() {
     let mut w = World::new();
     let ana = user(&mut w, "ana@acme");
-    let one = new_token(&mut w, &ana);
-    w.done(one);
+    let create_token = new_token(&mut w, &ana);
+    w.done(create_token);
     let counted = |w: &World, of, limit: &Limit| {
         w.store.view().get::<Counts>(&(of, limit.name.to_owned())).unwrap().unwrap()
     };

@@ -67,7 +67,7 @@ fn concurrent_exports_are_consistent_and_do_not_block_apply() {
     let w = World::new();
     // Each entry raises two alerts: a copy that cuts an entry has an odd number.
     let two = |n: u32| {
-        let one = |i: u32| {
+        let encoded = |i: u32| {
             encode_command(&Envelope {
                 id: CommandId(id(1 << 64 | u128::from(n * 2 + i))),
                 principal: "p".into(),
@@ -84,7 +84,7 @@ fn concurrent_exports_are_consistent_and_do_not_block_apply() {
                 )),
             })
         };
-        vec![one(0).unwrap(), one(1).unwrap()]
+        vec![encoded(0).unwrap(), encoded(1).unwrap()]
     };
     let mut n = 0;
     while n < 3_000 {

@@ -21,33 +21,33 @@ pub(super) fn remaining_keys(
     tenant: TenantId,
     limit: usize,
 ) -> Result<Vec<Vec<u8>>> {
-    let mut found = KeyCollector { catalog, limit, keys: Vec::new() };
-    for (key, hash) in found.under::<TokenIds>(&tenant)? {
+    let mut collector = KeyCollector { catalog, limit, keys: Vec::new() };
+    for (key, hash) in collector.under::<TokenIds>(&tenant)? {
         if let Some(detail) = catalog.get::<TokenDetails>(&key)? {
-            found.keys.extend(detail.parent.map(|(_, id)| TokenChildren::key(&(id, key.1))));
-            found.keys.push(TokenDetails::key(&key));
+            collector.keys.extend(detail.parent.map(|(_, id)| TokenChildren::key(&(id, key.1))));
+            collector.keys.push(TokenDetails::key(&key));
         }
-        found.keys.extend([Tokens::key(&hash), TokenIds::key(&key)]);
+        collector.keys.extend([Tokens::key(&hash), TokenIds::key(&key)]);
     }
-    for (key, user) in found.under::<Users>(&tenant)? {
+    for (key, user) in collector.under::<Users>(&tenant)? {
         let password = crate::records::Password::key(&user);
-        found.keys.extend(catalog.get::<Passwords>(&password)?.map(|_| Passwords::key(&password)));
-        found.keys.extend([UserEmails::key(&(user.email, tenant)), Users::key(&key)]);
+        collector.keys.extend(catalog.get::<Passwords>(&password)?.map(|_| Passwords::key(&password)));
+        collector.keys.extend([UserEmails::key(&(user.email, tenant)), Users::key(&key)]);
     }
-    for (key, shard) in found.under::<SourceShards>(&tenant)? {
-        found.shard(shard)?;
-        found.last([Shards::key(&shard), SourceShards::key(&key)]);
+    for (key, shard) in collector.under::<SourceShards>(&tenant)? {
+        collector.shard(shard)?;
+        collector.last([Shards::key(&shard), SourceShards::key(&key)]);
     }
-    for (key, table) in found.under::<Tables>(&tenant)? {
-        found.table(table.id)?;
-        found.last([TableIds::key(&table.id), Tables::key(&key)]);
+    for (key, table) in collector.under::<Tables>(&tenant)? {
+        collector.table(table.id)?;
+        collector.last([TableIds::key(&table.id), Tables::key(&key)]);
     }
-    for (key, run) in found.under::<Runs>(&tenant)? {
-        found.all::<ShardsRead>(&run.id)?;
-        found.last([Runs::key(&key)]);
+    for (key, run) in collector.under::<Runs>(&tenant)? {
+        collector.all::<ShardsRead>(&run.id)?;
+        collector.last([Runs::key(&key)]);
     }
     macro_rules! all {
-        ($($space:ident),*) => { $(found.all::<$space>(&tenant)?;)* };
+        ($($space:ident),*) => { $(collector.all::<$space>(&tenant)?;)* };
     }
     all!(Connectors, ConnectorNames, Secrets, Schedules, Webhooks);
     all!(LineageQueues, LineageEvents, Sinks, LifecyclePolicies);
@@ -60,7 +60,7 @@ pub(super) fn remaining_keys(
     all!(IdentityProviders, ExternalAccounts, TokenLimits, Bookmarks, DeletedTables, Damages);
     all!(Watches);
     all!(SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles, Renamings);
-    Ok(found.keys)
+    Ok(collector.keys)
 }
 
 /// Returns the next keys to erase for a deleted table.
@@ -69,9 +69,9 @@ pub(super) fn remaining_table_keys(
     table: TableId,
     limit: usize,
 ) -> Result<Vec<Vec<u8>>> {
-    let mut found = KeyCollector { catalog, limit, keys: Vec::new() };
-    found.table(table)?;
-    Ok(found.keys)
+    let mut collector = KeyCollector { catalog, limit, keys: Vec::new() };
+    collector.table(table)?;
+    Ok(collector.keys)
 }
 
 impl<R: Read> KeyCollector<'_, R> {
@@ -116,8 +116,8 @@ impl<R: Read> KeyCollector<'_, R> {
         self.all::<ExpiredRanges>(&shard)?;
         self.all::<Withdrawals>(&shard)?;
         self.all::<Deliveries>(&shard)?;
-        if let Some(own) = self.catalog.get::<Shards>(&shard)? {
-            self.all::<LateDeliveries>(&(own.tenant_id, own.stream, shard))?;
+        if let Some(stored) = self.catalog.get::<Shards>(&shard)? {
+            self.all::<LateDeliveries>(&(stored.tenant_id, stored.stream, shard))?;
         }
         self.all::<Packed>(&shard)
     }

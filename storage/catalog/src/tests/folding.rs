@@ -99,8 +99,8 @@ async fn folded_files_are_found_by_every_reader() {
         (0, 100)
     );
     assert_eq!(lookup.folded.len(), 3, "offsets 271 to 275 of 276 folded");
-    let found = lookup.resolve(&store, &cache).await.unwrap();
-    let firsts: Vec<FileRange> = found.into_iter().map(|e| e.range).collect();
+    let entries = lookup.resolve(&store, &cache).await.unwrap();
+    let firsts: Vec<FileRange> = entries.into_iter().map(|e| e.range).collect();
     let range = |first| FileRange::Offsets { shard, first, count: 2 };
     assert_eq!(firsts, [270, 272, 274, 276, 278].map(range));
     assert!(named.contains(&manifest.path) && !named.contains(&mine.entries[0].file.path));

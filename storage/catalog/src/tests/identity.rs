@@ -161,21 +161,21 @@ fn an_address_names_one_user() {
     let create = |n, email: &str| {
         Command::CreateUser(User { id: UserId(id(n)), email: email.into(), ..user() })
     };
-    let found = |w: &World, address: &str| {
+    let email_of = |w: &World, address: &str| {
         users::named(&w.store.view(), tenant(), address).map(|user| user.unwrap().email)
     };
     // Earlier levels admit a pair.
     w.done(create(0x901, "ana@acme"));
     w.done(Command::PutNode(NodeRecord { level: Feature::Accounts.level(), ..a_node(1) }));
     assert_eq!(w.refused(create(0x902, "ANA@acme")), ErrorCode::AlreadyExists);
-    assert!(found(&w, "ANA@acme").is_err());
+    assert!(email_of(&w, "ANA@acme").is_err());
     w.done(set_address("Émile@acme"));
-    assert_eq!(found(&w, "ANA@acme").unwrap(), "ana@acme");
+    assert_eq!(email_of(&w, "ANA@acme").unwrap(), "ana@acme");
     assert_eq!(w.refused(set_address("Ana@acme")), ErrorCode::AlreadyExists);
     w.done(set_address("kim@acme"));
-    assert_eq!(found(&w, "émile@acme").unwrap(), "kim@acme");
+    assert_eq!(email_of(&w, "émile@acme").unwrap(), "kim@acme");
     w.done(create(0x902, "émile@acme"));
-    assert_eq!(found(&w, "Émile@acme").unwrap(), "émile@acme");
+    assert_eq!(email_of(&w, "Émile@acme").unwrap(), "émile@acme");
     assert!(!is_same_address("\u{212a}im@acme", "kim@acme"));
 }
 

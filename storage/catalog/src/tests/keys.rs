@@ -31,11 +31,11 @@ fn rotation_completes_once_all_secrets_are_reencrypted() {
     let only = |fingerprint| Command::Reseal(Reseal { fingerprint, ..Reseal::default() });
     assert_eq!(w.refused(only(fingerprint(2))), ErrorCode::Conflict);
 
-    let found = find_stale_secrets(&w.store.view(), &fingerprint(2).unwrap()).unwrap();
+    let stale = find_stale_secrets(&w.store.view(), &fingerprint(2).unwrap()).unwrap();
     assert!(
-        found.secrets.contains(&(secret.clone(), sealed(1, 7)))
-            && found.webhooks.len() == 1
-            && found.ticket_keys.len() == 1
+        stale.secrets.contains(&(secret.clone(), sealed(1, 7)))
+            && stale.webhooks.len() == 1
+            && stale.ticket_keys.len() == 1
     );
     // The secret changes after rotation has read it.
     w.done(Command::UpdateConnector {
@@ -45,20 +45,20 @@ fn rotation_completes_once_all_secrets_are_reencrypted() {
     });
     let again = |s: &SealedSecret| sealed(2, s.sealed[17]);
     let ring = |k: &RingKey| RingKey { sealed: sealed(2, 1).sealed, ..k.clone() };
-    let reseal = |found: StaleSecrets| {
+    let reseal = |stale: StaleSecrets| {
         Command::Reseal(Reseal {
             fingerprint: None,
             discards: false,
-            secrets: found.secrets.iter().map(|(k, s)| (k.clone(), s.clone(), again(s))).collect(),
-            webhooks: found
+            secrets: stale.secrets.iter().map(|(k, s)| (k.clone(), s.clone(), again(s))).collect(),
+            webhooks: stale
                 .webhooks
                 .iter()
                 .map(|(k, s)| (k.clone(), s.clone(), again(s)))
                 .collect(),
-            ticket_keys: found.ticket_keys.iter().map(|k| (k.clone(), ring(k))).collect(),
+            ticket_keys: stale.ticket_keys.iter().map(|k| (k.clone(), ring(k))).collect(),
         })
     };
-    w.done(reseal(found));
+    w.done(reseal(stale));
     let now = |w: &World| w.store.view().get::<Secrets>(&secret).unwrap().unwrap();
     assert!(now(&w) == sealed(1, 9), "the old secret was restored");
     assert!(w.webhook("ops").secret == sealed(2, 8));

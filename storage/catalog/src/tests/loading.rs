@@ -46,7 +46,7 @@ fn samples_of_rules() -> Vec<(String, Vec<u8>)> {
         ..LoadedFile::default()
     };
     let question = Question { likely: "merge".into(), repeated: 4, ..Question::default() };
-    let held = Delivery {
+    let delivery = Delivery {
         shard: ShardId(1),
         number: 0,
         run: load(),
@@ -64,7 +64,7 @@ fn samples_of_rules() -> Vec<(String, Vec<u8>)> {
     vec![
         command("Operation-encoding", step(OperationStep::SetEncoding(encoding))),
         ("space-tables-encoding".to_owned(), Tables::encode(&encoded).unwrap()),
-        ("space-deliveries-evidence".to_owned(), Deliveries::encode(&held).unwrap()),
+        ("space-deliveries-evidence".to_owned(), Deliveries::encode(&delivery).unwrap()),
     ]
 }
 

@@ -137,17 +137,17 @@ fn only_a_key_that_starts_with_its_tenant_wakes_it() {
 #[test]
 fn the_records_of_a_tenant_cover_every_owned_space_and_no_other_tenant() {
     let w = populated();
-    let own = records_of(&w, tenant());
+    let tenant_records = records_of(&w, tenant());
     let owned = SPACES.iter().filter(|space| !matches!(space.owners[..], [Owner::Cluster]));
     let unseen =
-        owned.map(|space| space.name).filter(|name| own.values().all(|r| r.space != *name));
+        owned.map(|space| space.name).filter(|name| tenant_records.values().all(|r| r.space != *name));
     assert_eq!(unseen.collect::<Vec<_>>(), [Erasures::NAME, FinalUsages::NAME]);
-    assert!(own.contains_key(&Buckets::key(&(TableId(id(0x7002)), 0))), "of a dropped table");
+    assert!(tenant_records.contains_key(&Buckets::key(&(TableId(id(0x7002)), 0))), "of a dropped table");
 
     let system = w.store.view().cluster().unwrap().unwrap().system_tenant;
     let others = records_of(&w, system);
     assert!(!others.is_empty());
-    let shared = others.iter().filter(|(key, r)| own.contains_key(*key) && r.space != Packs::NAME);
+    let shared = others.iter().filter(|(key, r)| tenant_records.contains_key(*key) && r.space != Packs::NAME);
     assert_eq!(shared.map(|(_, record)| record.space).collect::<Vec<_>>(), [""; 0]);
 }
 
@@ -160,9 +160,9 @@ fn texts_include_keys_values_and_binary_fields() {
         tx.put::<Conditions>(&condition, &7).unwrap();
         tx.put::<Packs>(&"p1".to_owned(), &Pack { files: vec![file], ..pack() }).unwrap();
     });
-    let own = records_of(&w, tenant());
-    assert_eq!(own[&Conditions::key(&condition)].texts, ["kind", "Ana Díaz"]);
-    let texts = &own[&Packs::key(&"p1".to_owned())].texts;
+    let tenant_records = records_of(&w, tenant());
+    assert_eq!(tenant_records[&Conditions::key(&condition)].texts, ["kind", "Ana Díaz"]);
+    let texts = &tenant_records[&Packs::key(&"p1".to_owned())].texts;
     assert!(["a.sql", "SELECT 'ana@acme'"].iter().all(|text| texts.iter().any(|t| t == text)));
 }
 

@@ -9,8 +9,8 @@ use crate::records::IndexProbe;
 #[test]
 fn recall_and_lag_raise_alerts_only_on_transitions() {
     let mut w = World::new();
-    for (found, is_late) in [(200, false), (180, false), (170, true), (170, true), (199, false)] {
-        let probe = IndexProbe { found, wanted: 200, is_late, ..IndexProbe::default() };
+    for (hits, is_late) in [(200, false), (180, false), (170, true), (170, true), (199, false)] {
+        let probe = IndexProbe { found: hits, wanted: 200, is_late, ..IndexProbe::default() };
         w.done(Command::NoteProbe(silver(), probe));
     }
     let alerts = w.store.view().scan::<Alerts>(&tenant()).unwrap();

@@ -115,7 +115,7 @@ fn step() -> impl Strategy<Value = Step> {
 }
 
 /// The next command of a step, if the step makes sense here.
-fn command(w: &mut World, step: &Step, known: &mut Known) -> Option<Command> {
+fn command(w: &mut World, step: &Step, model: &mut Known) -> Option<Command> {
     let finish = |run, status, read_by| Command::FinishRun {
         tenant: tenant(),
         run,
@@ -127,65 +127,65 @@ fn command(w: &mut World, step: &Step, known: &mut Known) -> Option<Command> {
     Some(match step {
         Step::Start => {
             let id = RunId(w.fresh());
-            known.run.get_or_insert(id);
+            model.run.get_or_insert(id);
             start_command(id, None)
         }
         Step::Finish(n) => finish(
-            known.run?,
+            model.run?,
             [RunStatus::Settling, RunStatus::Failed, RunStatus::Cancelled][*n as usize],
             None,
         ),
         Step::Fail { shard, by } => {
-            finish(known.run?, RunStatus::Failed, Some((known.shards[*shard].0, NodeId(*by))))
+            finish(model.run?, RunStatus::Failed, Some((model.shards[*shard].0, NodeId(*by))))
         }
         Step::Claim { shard, by } => {
-            Command::ClaimShard { shard: known.shards[*shard].0, node: NodeId(*by) }
+            Command::ClaimShard { shard: model.shards[*shard].0, node: NodeId(*by) }
         }
         Step::ClaimBucket { by } => {
             Command::ClaimBucket { table: silver(), bucket: 0, node: NodeId(*by) }
         }
         Step::Bronze { accepted, rejected, back, shift, shard } => {
-            let (shard, rights) = &known.shards[*shard];
+            let (shard, rights) = &model.shards[*shard];
             let next = w.store.view().get::<Shards>(shard).unwrap().unwrap().next_offset;
             let first = next + u64::from(*shift);
             Command::CommitBronze(w.bronze(
                 *shard,
                 rights.of(*back),
-                known.run?,
+                model.run?,
                 first,
                 u64::from(*accepted),
                 u64::from(*rejected),
             ))
         }
         Step::Silver { back, wrong } => {
-            let mut m = w.merge(known.bucket.of(*back))?;
+            let mut m = w.merge(model.bucket.of(*back))?;
             if *wrong {
                 m.delta.outcomes.pop();
             }
             Command::CommitSilver(m)
         }
         Step::Read { shard, back } => {
-            let (shard, rights) = &known.shards[*shard];
-            Command::ShardRead { run: known.run?, shard: *shard, epoch: rights.of(*back) }
+            let (shard, rights) = &model.shards[*shard];
+            Command::ShardRead { run: model.run?, shard: *shard, epoch: rights.of(*back) }
         }
         Step::Wait { shard, back, resumes } => {
-            let (shard, rights) = &known.shards[*shard];
+            let (shard, rights) = &model.shards[*shard];
             let why = (!resumes).then(|| "a quota".to_owned().into());
-            Command::RunWaits { run: known.run?, shard: *shard, epoch: rights.of(*back), why }
+            Command::RunWaits { run: model.run?, shard: *shard, epoch: rights.of(*back), why }
         }
         Step::PutNode { node, other } => {
-            let known = a_node(*node);
+            let registered = a_node(*node);
             Command::PutNode(if *other {
-                NodeRecord { instance: "another disk".into(), ..known }
+                NodeRecord { instance: "another disk".into(), ..registered }
             } else {
-                known
+                registered
             })
         }
         Step::SetNodeState(node, state) => {
             Command::SetNodeState { node: NodeId(*node), state: *state }
         }
         Step::Assign(to) => {
-            let shards = known
+            let shards = model
                 .shards
                 .iter()
                 .zip(to)
@@ -261,10 +261,10 @@ proptest! {
     #[test]
     fn invariants_hold_and_apply_is_a_function_of_the_log(steps in prop::collection::vec(step(), 1..60)) {
         let mut w = World::new();
-        let mut known = Known::new(&mut w);
+        let mut model = Known::new(&mut w);
         let mut last: Option<(Envelope, CommandResult)> = None;
         for step in &steps {
-            let Some(command) = command(&mut w, step, &mut known) else {
+            let Some(command) = command(&mut w, step, &mut model) else {
                 if let (Step::Repeat, Some((envelope, answer))) = (step, &last) {
                     prop_assert_eq!(&w.send(envelope), answer);
                 }
@@ -272,7 +272,7 @@ proptest! {
             };
             let envelope = w.envelope(command);
             let answer = w.send(&envelope);
-            known.learn(&w, &envelope.command, &answer)?;
+            model.learn(&w, &envelope.command, &answer)?;
             last = Some((envelope, answer));
             invariants::check_all(&w.store.view()).unwrap();
         }

@@ -73,28 +73,28 @@ fn a_rebuild_replaces_the_table_and_its_row_count() {
     let table = |w: &World| w.store.view().table(silver()).unwrap();
     let state = w.store.view().bucket_state(silver(), 0).unwrap();
     let watermark = state.watermark;
-    let mut made = BucketState {
+    let mut new_state = BucketState {
         files: vec![w.file(0x31, 11)],
         index: vec![],
         deletion_vectors: vec![],
         live_rows: 11,
         ..state
     };
-    let command = |w: &World, made: &BucketState| CommitRebuild {
+    let command = |w: &World, new_state: &BucketState| CommitRebuild {
         table: silver(),
         bucket: 0,
         epoch: bucket,
         watermark,
         version: table(w).version,
         pack: "p1".into(),
-        made: made.clone(),
+        made: new_state.clone(),
         changes: vec![],
         quality: vec![],
         dead_letters: vec![],
         revised: true,
         partial: None,
     };
-    let c = command(&w, &made);
+    let c = command(&w, &new_state);
     assert_eq!(
         w.refused(Command::CommitRebuild(c)),
         ErrorCode::Conflict,
@@ -105,9 +105,9 @@ fn a_rebuild_replaces_the_table_and_its_row_count() {
     assert_eq!(w.refused(bronze), ErrorCode::InvalidArgument);
     w.done(Command::RequestRebuild { tenant: tenant(), table: silver(), reason: "r".into() });
     // During a long rebuild, only files written after the request are protected.
-    let early = std::mem::replace(&mut made.files, vec![w.file(0x31, 11)]);
+    let early = std::mem::replace(&mut new_state.files, vec![w.file(0x31, 11)]);
     w.now += 13 * 3_600_000_000;
-    let good = command(&w, &made);
+    let good = command(&w, &new_state);
     let wrong = |change: &dyn Fn(&mut CommitRebuild)| {
         let mut c = good.clone();
         change(&mut c);
@@ -121,8 +121,8 @@ fn a_rebuild_replaces_the_table_and_its_row_count() {
     w.done(Command::CommitRebuild(good));
     let view = w.store.view();
     let after = view.bucket_state(silver(), 0).unwrap();
-    made.epoch = after.epoch;
-    assert_eq!((after.files, after.live_rows, after.watermark), (made.files, 11, watermark));
+    new_state.epoch = after.epoch;
+    assert_eq!((after.files, after.live_rows, after.watermark), (new_state.files, 11, watermark));
     let rebuilt = view.table(silver()).unwrap().last_rebuild.unwrap();
     assert_eq!((rebuilt.upto, rebuilt.live_rows), (watermark, 11));
     invariants::check_all(&view).unwrap();

@@ -28,12 +28,12 @@ fn replace(w: &mut World, inputs: &[FileId], rows: u64) -> Command {
     Command::ReplaceBronze(ReplaceBronze { table: bronze(), inputs: inputs.to_vec(), output })
 }
 
-fn found(w: &World, shard: ShardId, first: u64, count: u64) -> Vec<(u64, u64)> {
+fn file_ranges(w: &World, shard: ShardId, first: u64, count: u64) -> Vec<(u64, u64)> {
     let view = w.store.view();
     let shard = view.get::<Shards>(&shard).unwrap().unwrap();
     let lookup = view.bronze_lookup(&shard, first, count).unwrap();
     assert!(lookup.folded.is_empty());
-    let ranges = lookup.found.iter().map(|e| match e.range {
+    let ranges = lookup.entries.iter().map(|e| match e.range {
         FileRange::Offsets { first, count, .. } => (first, count),
         _ => panic!("{e:?}"),
     });
@@ -78,14 +78,14 @@ fn addresses_resolve_to_the_repacked_file() {
     let before = w.store.view().table(bronze()).unwrap();
     let c = replace(&mut w, &files[1..4], 12);
     w.done(c);
-    assert_eq!(found(&w, shard, 0, 20), [(0, 4), (4, 12), (16, 4)]);
-    assert_eq!(found(&w, shard, 3, 2), [(0, 4), (4, 12)]);
-    assert_eq!(found(&w, shard, 9, 1), [(4, 12)]);
+    assert_eq!(file_ranges(&w, shard, 0, 20), [(0, 4), (4, 12), (16, 4)]);
+    assert_eq!(file_ranges(&w, shard, 3, 2), [(0, 4), (4, 12)]);
+    assert_eq!(file_ranges(&w, shard, 9, 1), [(4, 12)]);
     let packed = w.store.view().scan::<Packed>(&shard).unwrap()[0].1.file;
     let c = replace(&mut w, &[files[0], packed, files[4]], 20);
     w.done(c);
     for offset in 0..20 {
-        assert_eq!(found(&w, shard, offset, 1), [(0, 20)]);
+        assert_eq!(file_ranges(&w, shard, offset, 1), [(0, 20)]);
     }
     let view = w.store.view();
     let table = view.table(bronze()).unwrap();

@@ -97,9 +97,9 @@ async fn responses_do_not_accumulate_once_every_node_is_upgraded() {
     propose(node(1, level)).await;
 
     let request = Envelope::new("ana", Command::Tick);
-    let own =
+    let internal =
         Envelope { stamp: Some(store.clock().unwrap().1), ..Envelope::new("node", Command::Tick) };
-    for envelope in [&own, &request, &own] {
+    for envelope in [&internal, &request, &internal] {
         catalog.propose_envelope(envelope).await.unwrap();
     }
     let (for_a_day, _) = counts();
@@ -108,7 +108,7 @@ async fn responses_do_not_accumulate_once_every_node_is_upgraded() {
     }
     assert_eq!(counts(), (for_a_day, RETRY_COMMANDS));
     assert!(store.view().get::<Answers>(&request.id).unwrap().is_some());
-    assert!(matches!(catalog.propose_envelope(&own).await, Err(ProposeError::Unknown(_))));
+    assert!(matches!(catalog.propose_envelope(&internal).await, Err(ProposeError::Unknown(_))));
 
     // A node that has just started cannot know how far behind it is.
     let log = EverySecond(Arc::clone(&store), AtomicI64::new(now));

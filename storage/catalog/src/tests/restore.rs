@@ -107,14 +107,14 @@ fn a_hold_accepts_old_files_and_suspends_deletion() {
 #[test]
 fn runs_and_shards_newer_than_the_backup_are_adopted() {
     let mut w = World::new();
-    let (first, known) = w.start_run();
+    let (first, started) = w.start_run();
     w.done(restored(2));
     let open =
         |w: &World| w.store.view().get::<OpenRuns>(&(tenant(), connector(), "s".into())).unwrap();
     w.done(Command::AdoptRun(adopted(0x9001, 41, "c")));
     w.done(Command::AdoptRun(adopted(0x9001, 41, "c")));
     assert_eq!(open(&w), Some(RunId(id(0x9001))), "the newest run stays open");
-    w.done(Command::AdoptRun(AdoptRun { scan: 55, ..adopted(0x5000, known.0, "a") }));
+    w.done(Command::AdoptRun(AdoptRun { scan: 55, ..adopted(0x5000, started.0, "a") }));
     assert_eq!(open(&w), Some(RunId(id(0x9001))));
     assert_eq!(w.run(first).status, RunStatus::Running, "its records may still come");
     let epoch = w.claim(ShardId(41));

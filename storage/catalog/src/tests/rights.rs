@@ -57,17 +57,17 @@ impl Known {
     pub fn new(w: &mut World) -> Self {
         (1..=3).for_each(|n| drop(w.done(Command::PutNode(a_node(n)))));
         let (run, first) = w.start_run();
-        let mut known = Self {
+        let mut model = Self {
             run: Some(run),
             shards: [first, ShardId(first.0 + 1)].map(|shard| (shard, Rights::default())),
             bucket: Rights::default(),
             removed: BTreeSet::new(),
         };
-        for (shard, rights) in &mut known.shards {
+        for (shard, rights) in &mut model.shards {
             rights.claimed(NodeId(1), w.claim(*shard));
         }
-        known.bucket.claimed(NodeId(1), w.claim_bucket());
-        known
+        model.bucket.claimed(NodeId(1), w.claim_bucket());
+        model
     }
 
     fn shard(&mut self, id: ShardId) -> &mut Rights {

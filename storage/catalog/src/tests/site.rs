@@ -42,7 +42,7 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
 
 #[test]
 fn a_place_survives_one_change_but_not_two() {
-    let own = place("a", "h", Some(1));
+    let original = place("a", "h", Some(1));
     for (url, server, inode, is_same) in [
         ("renamed", "h", 1, true),
         ("a", "container", 1, true),
@@ -51,9 +51,9 @@ fn a_place_survives_one_change_but_not_two() {
         ("a", "staging", 2, false),
         ("snapshot", "staging", 1, false),
     ] {
-        assert_eq!(own.matches(&place(url, server, Some(inode))), is_same, "{url} on {server}");
+        assert_eq!(original.matches(&place(url, server, Some(inode))), is_same, "{url} on {server}");
     }
-    let created = |at| Place { created_at: Some(at), ..own.clone() };
+    let created = |at| Place { created_at: Some(at), ..original.clone() };
     assert!(!created(1).matches(&created(2)));
     let bucket = place("s3://a", "", None);
     assert!(!bucket.matches(&place("s3://b", "", None)));

@@ -105,11 +105,11 @@ fn with_records() -> World {
 /// A change of a table's rows, derived from the current state.
 fn writing(w: &World, n: u8) -> RecordChange {
     let view = w.store.view();
-    let own = view.get::<TableRecords>(&(tenant(), record(n).id)).unwrap().unwrap();
+    let stored = view.get::<TableRecords>(&(tenant(), record(n).id)).unwrap().unwrap();
     RecordChange {
         definitions: view.get::<TableRecordVersions>(&tenant()).unwrap().map(|v| v.definitions),
-        expected: vec![(own.id, own.version)],
-        stored: vec![own],
+        expected: vec![(stored.id, stored.version)],
+        stored: vec![stored],
         ..RecordChange::default()
     }
 }

@@ -200,23 +200,23 @@ impl<'a> Expansion<'a> {
         timing: Timing,
     ) -> Result<Formula, String> {
         let drafts = self.drafts;
-        let own = self.draft;
-        let is_local = own.has_metric(name)
-            || own.shape.columns.contains(name)
+        let draft = self.draft;
+        let is_local = draft.has_metric(name)
+            || draft.shape.columns.contains(name)
             || self.path.last().is_some_and(|user| is_builtin(&user.origin.pack));
-        let (at, used) = find(drafts, model.or(is_local.then_some(own.model.name.as_str())), name)?;
+        let (at, used) = find(drafts, model.or(is_local.then_some(draft.model.name.as_str())), name)?;
         let other = &drafts[at];
         check_timing(timing, &other.model)?;
         let shared = other.dimensions();
         let is_time = |of: &Draft<'_>, name: &String| of.model.time.as_ref() == Some(name);
         self.dimensions.retain(|name| {
             shared.contains(name)
-                && (Grain::by_name(name).is_some() || is_time(own, name) == is_time(other, name))
+                && (Grain::by_name(name).is_some() || is_time(draft, name) == is_time(other, name))
         });
         let context = if self.path.len() == 1 { format!("in {name}: ") } else { String::new() };
         self.draft = other;
         let formula = self.metric(used, timing).map_err(|e| context + &e.message);
-        self.draft = own;
+        self.draft = draft;
         formula
     }
 
@@ -263,28 +263,28 @@ impl<'a> Expansion<'a> {
 
     /// Combines a metric's timing with that of the metrics that use it.
     fn timing(&self, raw: &RawMetric, outer: Timing) -> Result<Timing, String> {
-        let own = raw.timing.value;
-        check_timing(own, &self.draft.model)?;
-        let conflict = || format!("`{outer}` cannot be applied to {}, which has `{own}`", raw.name);
+        let inner_timing = raw.timing.value;
+        check_timing(inner_timing, &self.draft.model)?;
+        let conflict = || format!("`{outer}` cannot be applied to {}, which has `{inner_timing}`", raw.name);
         let selects_rows = |timing: Timing| timing.at.is_some() || timing.window.is_some();
-        let repeats_at = own.at.is_some() && own.at == outer.at;
-        if selects_rows(own) && selects_rows(outer) && !repeats_at {
+        let repeats_at = inner_timing.at.is_some() && inner_timing.at == outer.at;
+        if selects_rows(inner_timing) && selects_rows(outer) && !repeats_at {
             return Err(conflict());
         }
-        let ago = match (own.ago, outer.ago) {
+        let ago = match (inner_timing.ago, outer.ago) {
             (Some(Span::Days(a)), Some(Span::Days(b))) => Some(Span::Days(a + b)),
             (Some(Span::Months(a)), Some(Span::Months(b))) => Some(Span::Months(a + b)),
             (Some(_), Some(_)) => return Err(conflict()),
-            (own, outer) => own.or(outer),
+            (inner_timing, outer) => inner_timing.or(outer),
         };
-        Ok(Timing { at: own.at.or(outer.at), window: own.window.or(outer.window), ago })
+        Ok(Timing { at: inner_timing.at.or(outer.at), window: inner_timing.window.or(outer.window), ago })
     }
 
     /// One grain allows all grains, and a join's key allows the columns that it supplies.
     fn restrict_dimensions(&mut self, raw: &RawMetric) -> Result<(), LineError> {
         let Some(listed) = &raw.dimensions else { return Ok(()) };
         let model = &self.draft.model;
-        let known = self.draft.dimensions();
+        let dimensions = self.draft.dimensions();
         self.draft.require_dimensions(listed)?;
         let extensions = self.draft.extensions.iter().filter(|e| e.metric == raw.name);
         let listed = listed.iter().chain(extensions.flat_map(|e| &e.dimensions));
@@ -299,7 +299,7 @@ impl<'a> Expansion<'a> {
         for join in &model.joins {
             // A key column that is not a dimension, such as `catalog`, cannot be listed.
             let key: Vec<_> =
-                join.on.iter().map(|(_, ours)| ours).filter(|c| known.contains(c)).collect();
+                join.on.iter().map(|(_, model_column)| model_column).filter(|c| dimensions.contains(c)).collect();
             if !key.is_empty() && key.iter().all(|column| allowed.contains(column.as_str())) {
                 allowed.extend(join.take.iter().map(|(name, _)| name.as_str()));
             }

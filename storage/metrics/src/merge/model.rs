@@ -151,8 +151,8 @@ impl Draft<'_> {
                 rules.push(Rule::of_null(&self.column(column)?, &currency.text));
             }
         }
-        let own = raw.unconverted.as_ref().filter(|of| of.model.is_none() && of.table.is_none());
-        if let Some(unconverted) = own {
+        let local = raw.unconverted.as_ref().filter(|of| of.model.is_none() && of.table.is_none());
+        if let Some(unconverted) = local {
             let currency = self.located_sql(&unconverted.currency)?;
             for (argument, amount) in &unconverted.amounts {
                 let argument = self.sql(argument).map_err(|why| amount.error(why))?;
@@ -208,23 +208,23 @@ impl Draft<'_> {
         if self.model.joins.is_empty() {
             return Ok(None);
         }
-        let mut found: Option<Box<Joined>> = None;
+        let mut joined_table: Option<Box<Joined>> = None;
         for column in argument.value_columns()? {
             let supplies = |join: &&Join| join.take.iter().any(|(name, _)| *name == column);
             let Some(join) = self.model.joins.iter().find(supplies) else { return Ok(None) };
             let new = || Box::new(Joined { table: join.table.clone(), key: Vec::new() });
-            found.get_or_insert_with(new).key.extend(join.on.iter().map(|(_, ours)| ours.clone()));
+            joined_table.get_or_insert_with(new).key.extend(join.on.iter().map(|(_, model_column)| model_column.clone()));
         }
-        Ok(found)
+        Ok(joined_table)
     }
 
     pub(super) fn require_dimensions(&self, listed: &[Located<String>]) -> Result<(), LineError> {
-        let known = self.dimensions();
-        let unknown = listed.iter().find(|d| !known.contains(&d.value) && d.value != KNOWN_AT);
+        let dimensions = self.dimensions();
+        let unknown = listed.iter().find(|d| !dimensions.contains(&d.value) && d.value != KNOWN_AT);
         let Some(name) = unknown else { return Ok(()) };
         let hint = match self.shape.columns.contains(&name.value) {
             true => "; add it to the model's `dimensions`".to_owned(),
-            false => suggestion(&name.value, &known),
+            false => suggestion(&name.value, &dimensions),
         };
         Err(name
             .error(format!("{} is not a dimension of model {}{hint}", name.value, self.model.name)))
@@ -238,11 +238,11 @@ impl Draft<'_> {
         let table = raw.table.name.clone();
         let mut on = Vec::new();
         let mut take = Vec::new();
-        for (theirs, ours) in &raw.on {
-            joined.require(&table, theirs).map_err(|why| {
-                ours.error(format!("`on` has the form {{JOINED_COLUMN: MODEL_COLUMN}}, and {why}"))
+        for (joined_column, model_column) in &raw.on {
+            joined.require(&table, joined_column).map_err(|why| {
+                model_column.error(format!("`on` has the form {{JOINED_COLUMN: MODEL_COLUMN}}, and {why}"))
             })?;
-            on.push((theirs.clone(), self.column(ours)?));
+            on.push((joined_column.clone(), self.column(model_column)?));
         }
         for (name, column) in &raw.take {
             joined.require(&table, &column.value).map_err(|why| column.error(why))?;
@@ -284,9 +284,9 @@ impl Draft<'_> {
     fn add_dates(&mut self, dates: &Dates<'_>, zone: &str) -> Result<(), String> {
         for (table, column) in dates.iter().filter(|_| zone != "UTC") {
             let joins = self.model.joins.iter().filter(|join| join.table == *table);
-            let taken = joins.flat_map(|join| &join.take).filter(|(_, theirs)| theirs == column);
-            let own = (self.model.table == *table).then_some(*column);
-            for name in taken.map(|(name, _)| name.as_str()).chain(own) {
+            let taken = joins.flat_map(|join| &join.take).filter(|(_, joined_column)| joined_column == column);
+            let direct = (self.model.table == *table).then_some(*column);
+            for name in taken.map(|(name, _)| name.as_str()).chain(direct) {
                 let value = quote::identifier(name);
                 let zone = quote::literal(zone);
                 let utc = format!("({value} AT TIME ZONE 'UTC')");
@@ -379,9 +379,9 @@ impl Draft<'_> {
     /// Without a declaration, the names that the built-in packs have always used apply.
     fn add_customer(&mut self, raw: &RawModel) -> Result<(), LineError> {
         let Some((name, key)) = &raw.customer else {
-            let own = |name: &str| self.model.dimensions.iter().find(|own| *own == name).cloned();
-            let key = own("customer_id");
-            self.model.customer = own("customer_name").map(|name| Customer { name, key });
+            let dimension = |name: &str| self.model.dimensions.iter().find(|listed| *listed == name).cloned();
+            let key = dimension("customer_id");
+            self.model.customer = dimension("customer_name").map(|name| Customer { name, key });
             return Ok(());
         };
         for dimension in std::iter::once(name).chain(key) {

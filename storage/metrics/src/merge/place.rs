@@ -96,15 +96,15 @@ fn generation(draft: &Draft<'_>, metric: &RawMetric) -> usize {
 }
 
 fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> {
-    let mut found: Vec<(usize, &Draft<'_>)> =
+    let mut eligible: Vec<(usize, &Draft<'_>)> =
         drafts.iter().enumerate().filter(|(_, draft)| is_visible(draft, metric)).collect();
-    let names = |found: &[(usize, &Draft<'_>)]| -> Vec<String> {
-        found.iter().map(|(_, draft)| draft.model.name.clone()).collect()
+    let names = |models: &[(usize, &Draft<'_>)]| -> Vec<String> {
+        models.iter().map(|(_, draft)| draft.model.name.clone()).collect()
     };
     if let Some(model) = &metric.model {
         let name = &model.value;
-        let at = found.iter().find(|(_, d)| d.model.name == *name).map(|(at, _)| *at);
-        let visible: Vec<_> = found.iter().map(|(_, draft)| *draft).collect();
+        let at = eligible.iter().find(|(_, d)| d.model.name == *name).map(|(at, _)| *at);
+        let visible: Vec<_> = eligible.iter().map(|(_, draft)| *draft).collect();
         return at.ok_or_else(|| model.error(unknown_model(name, &visible)));
     }
     let expression = &metric.expression.value;
@@ -121,15 +121,15 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
                 None => draft.has_metric(name),
             })
     };
-    if !found.iter().any(|(_, draft)| fits(draft)) {
-        return Err(metric.expression.error(no_model(&found, metric)));
+    if !eligible.iter().any(|(_, draft)| fits(draft)) {
+        return Err(metric.expression.error(no_model(&eligible, metric)));
     }
     let preferences: [&dyn Fn(&Draft<'_>) -> bool; 14] = [
         &fits,
         &|draft| expression.references.iter().all(|name| draft.has_metric(name)),
         &|draft| {
-            let known = draft.dimensions();
-            metric.dimensions.iter().flatten().all(|name| known.contains(&name.value))
+            let dimensions = draft.dimensions();
+            metric.dimensions.iter().flatten().all(|name| dimensions.contains(&name.value))
         },
         &|draft| generation(draft, metric) == 0,
         &|draft| generation(draft, metric) == 1,
@@ -138,8 +138,8 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
         &has_columns,
         // A tenant's metric wins over a built-in one with the same name.
         &|draft| {
-            let mut own = draft.metrics.iter().filter(|m| !is_builtin(&m.origin.pack));
-            own.any(|m| expression.references.contains(&m.name))
+            let mut tenant_metrics = draft.metrics.iter().filter(|m| !is_builtin(&m.origin.pack));
+            tenant_metrics.any(|m| expression.references.contains(&m.name))
         },
         &|draft| !is_same_pack(draft) && draft.has_metric(&metric.name),
         &|draft| is_builtin(&draft.model.origin.pack),
@@ -155,15 +155,15 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
         },
     ];
     for prefers in preferences {
-        if found.iter().any(|(_, draft)| prefers(draft)) {
-            found.retain(|(_, draft)| prefers(draft));
+        if eligible.iter().any(|(_, draft)| prefers(draft)) {
+            eligible.retain(|(_, draft)| prefers(draft));
         }
     }
-    match found[..] {
+    match eligible[..] {
         [(at, _)] => Ok(at),
         _ => Err(metric.expression.error(format!(
             "its model is ambiguous; set `model` to one of {}",
-            names(&found).join(", ")
+            names(&eligible).join(", ")
         ))),
     }
 }
@@ -183,11 +183,11 @@ fn no_model(drafts: &[(usize, &Draft<'_>)], metric: &RawMetric) -> String {
     if let Some((Some(name), _)) = &expression.leader {
         return unknown_model(name, &drafts().collect::<Vec<_>>());
     }
-    let mut known: Vec<&String> = drafts().flat_map(|draft| &draft.shape.columns).collect();
-    known.sort();
-    known.dedup();
-    if let Some(name) = expression.columns.iter().find(|name| !known.contains(name)) {
-        let mut hint = suggestion(name, &known);
+    let mut columns: Vec<&String> = drafts().flat_map(|draft| &draft.shape.columns).collect();
+    columns.sort();
+    columns.dedup();
+    if let Some(name) = expression.columns.iter().find(|name| !columns.contains(name)) {
+        let mut hint = suggestion(name, &columns);
         if !hint.ends_with('?') && drafts().any(|draft| !draft.shape.is_complete) {
             hint = "; if the model reads a mart that uses `SELECT *`, set `model`".to_owned();
         }
@@ -202,8 +202,8 @@ fn no_model(drafts: &[(usize, &Draft<'_>)], metric: &RawMetric) -> String {
 }
 
 fn unknown_model(name: &str, drafts: &[&Draft<'_>]) -> String {
-    let known: Vec<_> = drafts.iter().map(|draft| &draft.model.name).collect();
-    format!("model {name} does not exist{}", suggestion(name, &known))
+    let model_names: Vec<_> = drafts.iter().map(|draft| &draft.model.name).collect();
+    format!("model {name} does not exist{}", suggestion(name, &model_names))
 }
 
 /// Returns a metric and the position of its model. A tenant's own metric hides a built-in one.
@@ -213,22 +213,22 @@ pub(super) fn find<'a>(
     name: &str,
 ) -> Result<(usize, &'a RawMetric), String> {
     let mut searched = Vec::new();
-    let mut found = Vec::new();
+    let mut matching = Vec::new();
     for (at, draft) in drafts.iter().enumerate() {
         if model.is_none_or(|model| draft.model.name == model) {
             searched.push(draft);
-            found.extend(draft.metrics.iter().find(|m| m.name == name).map(|m| (at, *m)));
+            matching.extend(draft.metrics.iter().find(|m| m.name == name).map(|m| (at, *m)));
         }
     }
-    prefer_own(&mut found, |(_, metric)| !is_builtin(&metric.origin.pack));
-    match (&found[..], model) {
+    prefer_own(&mut matching, |(_, metric)| !is_builtin(&metric.origin.pack));
+    match (&matching[..], model) {
         ([only], _) => Ok(*only),
         ([], Some(model)) if searched.is_empty() => {
             Err(unknown_model(model, &drafts.iter().collect::<Vec<_>>()))
         }
         ([], _) => Err(unknown_metric(name, &searched)),
         _ => {
-            let models: Vec<&str> = found.iter().map(|(at, _)| &*drafts[*at].model.name).collect();
+            let models: Vec<&str> = matching.iter().map(|(at, _)| &*drafts[*at].model.name).collect();
             Err(format!("metric {name} is ambiguous; give its model, {}", models.join(" or ")))
         }
     }
@@ -248,10 +248,10 @@ fn unknown_metric(name: &str, drafts: &[&Draft<'_>]) -> String {
     if drafts.iter().any(|draft| draft.shape.columns.contains(name)) {
         return format!("{name} is a column, not a metric; aggregate it, as in SUM({name})");
     }
-    let known: Vec<_> = drafts.iter().flat_map(|d| &d.metrics).map(|m| &m.name).collect();
+    let metric_names: Vec<_> = drafts.iter().flat_map(|d| &d.metrics).map(|m| &m.name).collect();
     let scope =
         if let [only] = drafts { format!(" in model {}", only.model.name) } else { String::new() };
-    format!("metric {name} does not exist{scope}{}", suggestion(name, &known))
+    format!("metric {name} does not exist{scope}{}", suggestion(name, &metric_names))
 }
 
 /// Adds a metric. A built-in metric, or one from the model's own pack, can be replaced once.

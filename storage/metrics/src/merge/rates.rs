@@ -73,19 +73,19 @@ impl Rule {
 /// Returns the SQL of the currency whose rate an expression lacks in a row. The rules for exactly
 /// its columns take precedence, because they can know that a factor is zero.
 fn currency(rules: &[Rule], sql: &Sql) -> Option<String> {
-    let mut found =
+    let mut applicable =
         Vec::from_iter(rules.iter().filter(|rule| rule.columns.is_subset(&sql.columns)));
-    if found.iter().any(|rule| !rule.is_inferred) {
-        found.retain(|rule| !rule.is_inferred);
+    if applicable.iter().any(|rule| !rule.is_inferred) {
+        applicable.retain(|rule| !rule.is_inferred);
     }
-    if found.iter().any(|rule| rule.columns == sql.columns) {
-        found.retain(|rule| rule.columns == sql.columns);
+    if applicable.iter().any(|rule| rule.columns == sql.columns) {
+        applicable.retain(|rule| rule.columns == sql.columns);
     }
     let applied = |rule: &&Rule| match rule.is_inferred {
         true => format!("CASE WHEN ({}) IS NULL THEN {} END", sql.text, rule.currency),
         false => rule.currency.clone(),
     };
-    first_of(found.iter().map(applied).collect())
+    first_of(applicable.iter().map(applied).collect())
 }
 
 /// Returns the SQL of the first currency that is not null.

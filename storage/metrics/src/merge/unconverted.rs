@@ -15,12 +15,12 @@ use crate::style::Style;
 /// supplies its rows has been replaced.
 pub(super) fn derive(
     drafts: &[Draft<'_>],
-    own: &Draft<'_>,
+    home: &Draft<'_>,
     model: &Model,
     raw: &RawUnconverted,
 ) -> Result<Option<Model>, LineError> {
     let rows = match &raw.model {
-        None => own,
+        None => home,
         Some(name) => drafts
             .iter()
             .find(|draft| draft.model.name == name.value)
@@ -52,14 +52,14 @@ pub(super) fn derive(
     let mut amounts = BTreeMap::new();
     let mut converted = BTreeMap::new();
     for (argument, amount) in &raw.amounts {
-        let argument = own.sql(argument).map_err(|why| amount.error(why))?;
+        let argument = home.sql(argument).map_err(|why| amount.error(why))?;
         amounts.insert(argument.text.clone(), on_rows(amount)?);
         if has_own_rows {
             converted.insert(argument.text.clone(), argument);
         }
     }
     for (argument, amount) in &raw.converted {
-        let argument = own.sql(argument).map_err(|why| amount.error(why))?;
+        let argument = home.sql(argument).map_err(|why| amount.error(why))?;
         converted.insert(argument.text, on_rows(amount)?);
     }
     for metric in &model.metrics {

@@ -98,12 +98,12 @@ impl Vocabulary<'_> {
             return Ok(Some(condition));
         }
         match self.values.get(column) {
-            Some(values) if values.iter().all(|known| known != value) => {
-                let known = values.iter().chain(words.into_iter().flat_map(BTreeMap::keys));
+            Some(values) if values.iter().all(|listed| listed != value) => {
+                let accepted = values.iter().chain(words.into_iter().flat_map(BTreeMap::keys));
                 Err(format!(
                     "'{value}' is neither a value of {column} nor one of the model's `words`; \
                      available: {}",
-                    known.map(String::as_str).collect::<Vec<_>>().join(", ")
+                    accepted.map(String::as_str).collect::<Vec<_>>().join(", ")
                 ))
             }
             _ => Ok(None),

@@ -194,9 +194,9 @@ impl Parser<'_> {
     }
 
     fn token(&mut self, token: &Token) -> bool {
-        let found = self.rest.first() == Some(token);
-        self.rest = &self.rest[usize::from(found)..];
-        found
+        let is_next = self.rest.first() == Some(token);
+        self.rest = &self.rest[usize::from(is_next)..];
+        is_next
     }
 
     /// Parses a part after its opening parenthesis.
@@ -272,9 +272,9 @@ impl Parser<'_> {
     }
 
     fn keyword(&mut self, keyword: Keyword) -> bool {
-        let found = matches!(self.rest, [Token::Word(word), ..] if word.keyword == keyword);
-        self.rest = &self.rest[usize::from(found)..];
-        found
+        let is_next = matches!(self.rest, [Token::Word(word), ..] if word.keyword == keyword);
+        self.rest = &self.rest[usize::from(is_next)..];
+        is_next
     }
 
     fn close(&mut self) -> Result<(), String> {

@@ -141,12 +141,12 @@ pub(crate) fn name_of(ident: &Ident) -> String {
 
 /// Collects what `select` returns for each subexpression.
 pub(crate) fn collect(expr: &Expr, select: impl Fn(&Expr) -> Option<String>) -> BTreeSet<String> {
-    let mut found = BTreeSet::new();
+    let mut columns = BTreeSet::new();
     let _ = visit_expressions(expr, |expr| {
-        found.extend(select(expr));
+        columns.extend(select(expr));
         ControlFlow::<()>::Continue(())
     });
-    found
+    columns
 }
 
 pub(crate) fn columns(expr: &Expr) -> BTreeSet<String> {

@@ -23,7 +23,7 @@ impl Question {
             let values = pairs.filter(|(key, _)| *key == name).map(|(_, value)| decode(value));
             values.filter(|value| !value.trim().is_empty()).collect()
         };
-        let one = |name: &str| all(name).into_iter().next().unwrap_or_default();
+        let first_value = |name: &str| all(name).into_iter().next().unwrap_or_default();
         let mut question = Self {
             metrics: [all("metric"), all("also")].concat(),
             by: all("by"),
@@ -33,7 +33,7 @@ impl Question {
         };
         match path {
             COMPARISON => {
-                question.comparison = Some(Comparison { from: one("from"), to: one("to") })
+                question.comparison = Some(Comparison { from: first_value("from"), to: first_value("to") })
             }
             EXPLORER => {
                 if question.by.is_empty() {
@@ -41,7 +41,7 @@ impl Question {
                 }
                 question.by.extend(all("split"));
                 question.by.retain(|name| name != TOTAL);
-                question.dates = Dates { range: one("range"), from: one("from"), to: one("to") };
+                question.dates = Dates { range: first_value("range"), from: first_value("from"), to: first_value("to") };
             }
             _ => return None,
         }

@@ -36,7 +36,7 @@ struct Compared<'a> {
 
 /// Visits the compared strings, and returns the condition as `each` left them. Returns `None` if it
 /// has a subquery, whose columns are not dimensions, or cannot be parsed, which the engine reports.
-fn visit_compared(sql: &str, each: &mut dyn FnMut(Compared<'_>)) -> Option<String> {
+fn visit_compared(sql: &str, visit: &mut dyn FnMut(Compared<'_>)) -> Option<String> {
     let sql = Some(sql).filter(|sql| sql.len() <= MAX_EXAMINED_BYTES)?;
     let mut parser = Parser::new(&PostgreSqlDialect {}).try_with_sql(sql).ok()?;
     let mut condition =
@@ -68,7 +68,7 @@ fn visit_compared(sql: &str, each: &mut dyn FnMut(Compared<'_>)) -> Option<Strin
         for operand in operands {
             let (Some(column), Expr::Value(literal)) = (&column, operand) else { continue };
             if let Value::SingleQuotedString(text) = &mut literal.value {
-                each(Compared { column, text, is_equality });
+                visit(Compared { column, text, is_equality });
             }
         }
         ControlFlow::<()>::Continue(())

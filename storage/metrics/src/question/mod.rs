@@ -151,13 +151,13 @@ impl Question {
         let model = &outline.model;
         let mut metrics = Vec::new();
         for name in &self.metrics {
-            let found = outline.metric(name).ok_or_else(|| {
+            let metric = outline.metric(name).ok_or_else(|| {
                 invalid(format!(
                     "{first} is in model {model}, but {name} is not; query them separately"
                 ))
             })?;
-            if !metrics.contains(found) {
-                metrics.push(found.clone());
+            if !metrics.contains(metric) {
+                metrics.push(metric.clone());
             }
         }
         self.metrics = metrics.iter().map(|metric| format!("{model}.{}", metric.name)).collect();
@@ -169,7 +169,7 @@ impl Question {
             .iter()
             .filter_map(|name| if name == OVER_TIME { time } else { Some(name.as_str()) });
         for name in instants.into_iter().chain(asked) {
-            if bound.question.by.iter().all(|known| known != name) {
+            if bound.question.by.iter().all(|listed| listed != name) {
                 bound.question.by.push(name.to_owned());
             }
         }

@@ -129,12 +129,12 @@ impl Omissions {
 
     /// Returns the positions of the omissions that meet a condition, with their metrics.
     fn select(&self, keep: impl Fn(&Omission, &Measure) -> bool) -> Vec<(usize, Measure)> {
-        let mut found = Vec::new();
+        let mut omitted = Vec::new();
         for (at, omission) in self.list.iter().enumerate() {
             let metric = self.ask.outline.metric(&omission.metric);
-            found.extend(metric.filter(|own| keep(omission, own)).map(|own| (at, own.clone())));
+            omitted.extend(metric.filter(|metric| keep(omission, metric)).map(|metric| (at, metric.clone())));
         }
-        found
+        omitted
     }
 
     fn needing_rates(&self) -> Vec<(usize, Measure)> {

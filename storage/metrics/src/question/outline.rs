@@ -129,8 +129,8 @@ impl Outline {
 
     /// Returns the presentation that the definition gives a metric or a dimension.
     pub fn style(&self, column: &str) -> Style {
-        let found = self.metric(column).map(|metric| &metric.style).or(self.styles.get(column));
-        found.cloned().unwrap_or_default()
+        let style = self.metric(column).map(|metric| &metric.style).or(self.styles.get(column));
+        style.cloned().unwrap_or_default()
     }
 
     /// Returns the heading and the format of any column of an answer.

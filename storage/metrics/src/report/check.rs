@@ -99,14 +99,14 @@ fn check_table(name: &str) -> Result<(), String> {
 impl Report {
     /// Reads and checks a definition.
     pub fn parse(text: &str) -> Result<Self, Error> {
-        let found = read(text).map(|(report, _)| report);
-        found.map_err(|e| invalid(format!("line {}: {}", e.line, e.message)))
+        let parsed = read(text).map(|(report, _)| report);
+        parsed.map_err(|e| invalid(format!("line {}: {}", e.line, e.message)))
     }
 
     /// Checks a definition that was not read from text.
     pub fn validate(&self) -> Result<(), Error> {
         self.check_head().map_err(invalid)?;
-        self.blocks.iter().try_for_each(|own| own.check().map_err(|why| invalid(own.fault(&why))))
+        self.blocks.iter().try_for_each(|block| block.check().map_err(|why| invalid(block.fault(&why))))
     }
 
     /// Returns the text that [`Self::parse`] reads.

@@ -85,14 +85,14 @@ pub fn of_packs(
         has_builtin || lent.report.blocks.iter().filter_map(|b| b.metrics.first()).any(is_defined)
     };
     for (pack, files) in builtin {
-        if all.iter().all(|own| own.pack != *pack) {
+        if all.iter().all(|report| report.pack != *pack) {
             let lent = files.iter().filter_map(|(path, text)| valid(pack, true, path, text));
             all.extend(lent.filter(applies));
         }
     }
     // The last of one name remains.
-    all.sort_by_key(|own| (!own.is_lent, !is_builtin(&own.pack)));
-    BTreeMap::from_iter(all.into_iter().map(|own| (own.name.clone(), own))).into_values().collect()
+    all.sort_by_key(|report| (!report.is_lent, !is_builtin(&report.pack)));
+    BTreeMap::from_iter(all.into_iter().map(|report| (report.name.clone(), report))).into_values().collect()
 }
 
 /// Returns the errors in a pack's reports. The packs `beside` it are pinned at the same time.
@@ -108,14 +108,14 @@ pub fn check(
 ) -> Result<Vec<PackFault>> {
     let is_shipped = |(path, content): &File| {
         let mut shipped = builtin.iter().flat_map(|(_, files)| files.iter());
-        shipped.any(|(own, text)| own == path && text.as_bytes() == content)
+        shipped.any(|(shipped_path, text)| shipped_path == path && text.as_bytes() == content)
     };
     // Earlier releases let a pack have any file in this folder.
     let is_report = |(path, content): &File| {
         is_report_file(path) && String::from_utf8_lossy(content).contains("blocks")
     };
-    let own = Vec::from_iter(files.iter().filter(|f| is_report(f) && !is_shipped(f)));
-    if own.is_empty() {
+    let custom_reports = Vec::from_iter(files.iter().filter(|f| is_report(f) && !is_shipped(f)));
+    if custom_reports.is_empty() {
         return Ok(Vec::new());
     }
     let before = for_tenant(view, tenant)?;
@@ -126,14 +126,14 @@ pub fn check(
     }
     let old = stored.remove(pack.name()).unwrap_or_default();
     let mut faults = Vec::new();
-    for (count, file) in own.into_iter().enumerate() {
+    for (count, file) in custom_reports.into_iter().enumerate() {
         let path = &file.0;
         let is_new = !old.contains(file);
         let mut fault = |line: u32, message: String| {
             faults.push(PackFault { file: path.clone(), line, message });
         };
         let (report, lines) = match read(&String::from_utf8_lossy(&file.1)) {
-            Ok(found) => found,
+            Ok(parsed) => parsed,
             Err(e) if is_new => {
                 fault(e.line, e.message);
                 continue;

@@ -85,7 +85,7 @@ impl Report {
     /// Applies a period, unless it is empty, and filters as in [`Question::filtered`].
     pub fn select<T: AsRef<str>>(&self, period: &str, filters: &[T]) -> Result<Selection, Error> {
         let filters = Question::default().filtered(filters).filters;
-        if let Some(other) = filters.iter().find(|own| !self.filters.contains(&own.dimension)) {
+        if let Some(other) = filters.iter().find(|filter| !self.filters.contains(&filter.dimension)) {
             let title = &self.title;
             let name = &other.dimension;
             return Err(invalid(match self.filters.join(", ").as_str() {
@@ -194,24 +194,24 @@ impl Block {
 
     /// Returns the query of a block that has `metrics`.
     pub fn ask(&self, outline: Outline, selection: &Selection) -> Result<BlockQuery, Error> {
-        let own = self.question().ok_or_else(|| invalid("the block has no metrics"))?;
-        let own = own.bind(outline)?;
-        let mut question = own.question.clone();
+        let unbound = self.question().ok_or_else(|| invalid("the block has no metrics"))?;
+        let block_question = unbound.bind(outline)?;
+        let mut question = block_question.question.clone();
         let mut notices = Vec::new();
         question.known_at.clone_from(&selection.known_at);
         question.dates = self.dates(selection);
-        if self.period.is_empty() && own.grain().is_none() && question.dates != Dates::default() {
+        if self.period.is_empty() && block_question.grain().is_none() && question.dates != Dates::default() {
             question.dates = Dates::default();
             notices.push(NO_PERIOD.to_owned());
         }
         for filter in &selection.filters {
-            if own.allows(&filter.dimension) {
+            if block_question.allows(&filter.dimension) {
                 narrow(&mut question, filter);
             } else {
-                notices.push(self.unfiltered(filter, Some(&own.outline)));
+                notices.push(self.unfiltered(filter, Some(&block_question.outline)));
             }
         }
-        let mut bound = question.bind(own.outline)?;
+        let mut bound = question.bind(block_question.outline)?;
         let today = bound.outline.calendar.today();
         notices.extend(self.as_of_today(&bound.outline.calendar, selection));
         notices.extend(bound.widening(today));
@@ -257,7 +257,7 @@ impl Block {
         let mut conditions =
             Vec::from_iter(limits.filter_map(|(op, sql)| Some(format!("{day} {op} {}", sql?))));
         let (shared, others): (Vec<_>, Vec<_>) =
-            selection.filters.iter().partition(|own| self.dimensions.contains(&own.dimension));
+            selection.filters.iter().partition(|filter| self.dimensions.contains(&filter.dimension));
         notices.extend(others.into_iter().map(|filter| self.unfiltered(filter, None)));
         for Filter { dimension, values } in self.own_filters().iter().chain(shared) {
             let any = values.iter().map(|value| Filter::equals(dimension, value.as_deref()));
@@ -318,8 +318,8 @@ impl Block {
     fn dates(&self, selection: &Selection) -> Dates {
         match self.period.as_str() {
             NONE => Dates::default(),
-            own if own.is_empty() || selection.replaces_periods => selection.dates.clone(),
-            own => during(own),
+            period if period.is_empty() || selection.replaces_periods => selection.dates.clone(),
+            period => during(period),
         }
     }
 
@@ -399,10 +399,10 @@ impl Block {
 
 /// Adds a filter. Values of one dimension are alternatives, so only the common ones remain.
 fn narrow(question: &mut Question, filter: &Filter) {
-    match question.filters.iter_mut().find(|own| own.dimension == filter.dimension) {
+    match question.filters.iter_mut().find(|existing| existing.dimension == filter.dimension) {
         None => question.filters.push(filter.clone()),
-        Some(own) if own.values.iter().any(|value| filter.values.contains(value)) => {
-            own.values.retain(|value| filter.values.contains(value));
+        Some(existing) if existing.values.iter().any(|value| filter.values.contains(value)) => {
+            existing.values.retain(|value| filter.values.contains(value));
         }
         Some(_) => {
             let values = filter.values.iter();

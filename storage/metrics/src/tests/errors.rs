@@ -5,10 +5,10 @@ use super::{file_with, load, merge, source};
 fn assert_errors<'a>(cases: impl IntoIterator<Item = (String, u32, &'a str)>) {
     let mut wrong = Vec::new();
     for (yaml, line, cause) in cases {
-        let found: Vec<_> = load(&yaml).faults.iter().map(ToString::to_string).collect();
+        let faults: Vec<_> = load(&yaml).faults.iter().map(ToString::to_string).collect();
         let place = format!("sales/metrics.yaml:{line}:");
-        if !found.iter().any(|fault| fault.starts_with(&place) && fault.contains(cause)) {
-            wrong.push((line, cause, found.into_iter().next()));
+        if !faults.iter().any(|fault| fault.starts_with(&place) && fault.contains(cause)) {
+            wrong.push((line, cause, faults.into_iter().next()));
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");

@@ -4,8 +4,8 @@ use super::{file_with, formula, load, show};
 use crate::Format;
 
 fn assert_formulas(cases: &[(&str, &str)]) {
-    let found = cases.iter().map(|(text, wanted)| (formula(&load(&file_with(text)), "m"), *wanted));
-    let wrong: Vec<_> = found.filter(|(found, wanted)| found != wanted).collect();
+    let formulas = cases.iter().map(|(text, wanted)| (formula(&load(&file_with(text)), "m"), *wanted));
+    let wrong: Vec<_> = formulas.filter(|(actual, wanted)| actual != wanted).collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 

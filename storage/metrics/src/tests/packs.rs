@@ -26,9 +26,9 @@ fn builtin(name: &str) -> Arc<Source> {
 
 /// Merges `aws-partner` with one pack per file.
 fn extended(files: &[&str]) -> Definitions {
-    let own =
+    let custom =
         files.iter().zip(["a", "b"]).map(|(yaml, name)| source(name, &[("metrics.yaml", *yaml)]));
-    merge(&own.chain([builtin("aws-partner")]).collect::<Vec<_>>())
+    merge(&custom.chain([builtin("aws-partner")]).collect::<Vec<_>>())
 }
 
 #[test]
@@ -51,8 +51,8 @@ fn builtin_definitions_are_valid_alone_and_together() {
 
 #[test]
 fn the_outlook_adds_segments_to_the_builtin_models_that_exist() {
-    let own = source("a", &[("metrics.yaml", "models: [{name: contracts, table: deal}]")]);
-    let merged = merge(&[builtin("aws-outlook"), builtin("aws-partner"), own]);
+    let custom = source("a", &[("metrics.yaml", "models: [{name: contracts, table: deal}]")]);
+    let merged = merge(&[builtin("aws-outlook"), builtin("aws-partner"), custom]);
     assert_eq!(merged.faults, []);
     assert!(merged.model("revenue").unwrap().metrics.iter().all(|m| m.allows("segment")));
     assert!(merged.model("contracts").unwrap().joins.is_empty());
@@ -62,9 +62,9 @@ fn the_outlook_adds_segments_to_the_builtin_models_that_exist() {
 
 #[test]
 fn the_outlook_does_not_change_an_inferred_model() {
-    let own =
+    let custom =
         source("a", &[("metrics.yaml", "metrics: [{name: top, expression: MAX(amount_usd)}]")]);
-    let merged = merge(&[builtin("aws-outlook"), builtin("aws-partner"), own]);
+    let merged = merge(&[builtin("aws-outlook"), builtin("aws-partner"), custom]);
     assert_eq!(formula(&merged, "booking_entries.top"), "MAX(amount_usd)");
 }
 

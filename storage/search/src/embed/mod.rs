@@ -58,8 +58,8 @@ impl Embedder {
     }
 
     async fn backend(&self, tenant: TenantId, model: &Model) -> Result<ModelBackend<'_>, Error> {
-        if let Some(own) = self.models.find(tenant, &model.name).await? {
-            return Ok(ModelBackend::Node(own));
+        if let Some(encoder) = self.models.find(tenant, &model.name).await? {
+            return Ok(ModelBackend::Node(encoder));
         }
         self.service(model).map(ModelBackend::Service)
     }
@@ -103,8 +103,8 @@ impl Embedder {
         text: &str,
     ) -> Result<Vec<f32>, Error> {
         match self.backend(tenant, model).await? {
-            ModelBackend::Node(own) => {
-                let vectors = compute(own, vec![format!("{}{text}", model.query)]).await?;
+            ModelBackend::Node(encoder) => {
+                let vectors = compute(encoder, vec![format!("{}{text}", model.query)]).await?;
                 let none = || Error::new(ErrorCode::Internal, "the model returned no vector");
                 vectors.into_iter().next().ok_or_else(none)
             }
@@ -124,9 +124,9 @@ impl Embedder {
         texts: &[&str],
     ) -> Result<Vec<Outcome>, Error> {
         match self.backend(tenant, model).await? {
-            ModelBackend::Node(own) => {
+            ModelBackend::Node(encoder) => {
                 let texts = texts.iter().map(|text| format!("{}{text}", model.passage)).collect();
-                Ok(compute(own, texts).await?.into_iter().map(Ok).collect())
+                Ok(compute(encoder, texts).await?.into_iter().map(Ok).collect())
             }
             ModelBackend::Service(service) => service.embed_passages(model, texts).await,
         }
@@ -134,6 +134,6 @@ impl Embedder {
 }
 
 async fn compute(model: Arc<Encoder>, texts: Vec<String>) -> Result<Vec<Vec<f32>>, Error> {
-    let made = tokio::task::spawn_blocking(move || model.vectors(&texts)).await;
-    made.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?
+    let joined = tokio::task::spawn_blocking(move || model.vectors(&texts)).await;
+    joined.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?
 }

@@ -66,9 +66,9 @@ impl Weights<'_> {
     }
 
     fn norm(&self, name: &str, config: &Config) -> Result<Norm, String> {
-        let one = |part| self.numbers(&format!("{name}.LayerNorm.{part}"), &[config.hidden_size]);
+        let parameter = |part| self.numbers(&format!("{name}.LayerNorm.{part}"), &[config.hidden_size]);
         // Early BERT models use the names `gamma` and `beta`.
-        let either = |part, old| one(part).or_else(|why| one(old).map_err(|_| why));
+        let either = |part, old| parameter(part).or_else(|why| parameter(old).map_err(|_| why));
         let weight = either("weight", "gamma")?;
         let bias = either("bias", "beta")?;
         Ok(Norm { weight, bias, epsilon: config.layer_norm_eps })
@@ -128,10 +128,10 @@ impl Layer {
         let size = config.hidden_size;
         let inner = config.intermediate_size;
         let name = |part: &str| format!("encoder.layer.{number}.{part}");
-        let own = |part: &str| weights.linear(&name(&format!("attention.{part}")), size, size);
+        let attention = |part: &str| weights.linear(&name(&format!("attention.{part}")), size, size);
         Ok(Self {
-            parts: [own("self.query")?, own("self.key")?, own("self.value")?],
-            attended: own("output.dense")?,
+            parts: [attention("self.query")?, attention("self.key")?, attention("self.value")?],
+            attended: attention("output.dense")?,
             attended_norm: weights.norm(&name("attention.output"), config)?,
             inner: weights.linear(&name("intermediate.dense"), size, inner)?,
             outer: weights.linear(&name("output.dense"), inner, size)?,

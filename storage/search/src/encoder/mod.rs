@@ -176,10 +176,10 @@ impl Encoder {
             let numbers = self.bert.vectors(&tokens, &mut scratch).ok_or_else(unknown)?;
             let mut vectors = numbers.chunks_exact(self.bert.width());
             for window in now {
-                let mut own = self.pooled(vectors.by_ref().take(window.tokens.len()));
-                own.iter_mut().for_each(|x| *x *= window.tokens.len() as f32);
-                if !own.is_empty() {
-                    add(&mut sums[window.text], &own);
+                let mut pooled = self.pooled(vectors.by_ref().take(window.tokens.len()));
+                pooled.iter_mut().for_each(|x| *x *= window.tokens.len() as f32);
+                if !pooled.is_empty() {
+                    add(&mut sums[window.text], &pooled);
                 }
             }
             rest = later;
@@ -192,9 +192,9 @@ impl Encoder {
     fn windows(&self, texts: &[String]) -> Result<Vec<Window>, Error> {
         let mut windows = Vec::with_capacity(texts.len());
         for (text, words) in texts.iter().enumerate() {
-            let found = token_ids(&self.tokenizer, words, EncodeOptions::no_specials())
+            let encoded = token_ids(&self.tokenizer, words, EncodeOptions::no_specials())
                 .map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
-            let ids = found.as_slice();
+            let ids = encoded.as_slice();
             let parts = if ids.is_empty() { vec![ids] } else { ids.chunks(self.window).collect() };
             for part in parts {
                 let mut tokens = Vec::with_capacity(part.len() + 2);

@@ -88,13 +88,13 @@ impl Cells {
         let centres = || self.centres.chunks_exact(self.width).zip(&self.squares);
         let fits: Vec<f32> =
             centres().map(|(centre, square)| dot_f32(query, centre) - square / 2.0).collect();
-        let own = argmax(&fits);
-        let home = &self.centres[own * self.width..][..self.width];
+        let nearest = argmax(&fits);
+        let home = &self.centres[nearest * self.width..][..self.width];
         let border = |((centre, square), fit): ((&[f32], &f32), &f32)| {
             // Avoid dividing by zero for centroids that differ only by rounding.
             let squared_distance =
-                (square + self.squares[own] - 2.0 * dot_f32(home, centre)).max(1e-5);
-            (fits[own] - fit) / squared_distance.sqrt()
+                (square + self.squares[nearest] - 2.0 * dot_f32(home, centre)).max(1e-5);
+            (fits[nearest] - fit) / squared_distance.sqrt()
         };
         centres().zip(&fits).map(border).collect()
     }

@@ -84,7 +84,7 @@ impl Vectors {
     }
 
     fn place(&self, text: i64) -> Option<TextAt> {
-        self.live.binary_search_by_key(&text, |known| known.0).ok().map(|at| self.live[at])
+        self.live.binary_search_by_key(&text, |entry| entry.0).ok().map(|at| self.live[at])
     }
 
     /// Returns whether a text has a vector.
@@ -140,28 +140,28 @@ impl Vectors {
         let mut all = Vec::with_capacity(self.segments.len());
         for (segment, live) in &self.segments {
             let vectors = segment.vectors()?;
-            let given = query.len();
+            let query_width = query.len();
             let width = vectors.width();
-            if given != width {
+            if query_width != width {
                 let why =
-                    format!("the query vector has {given} dimensions, but the index has {width}");
+                    format!("the query vector has {query_width} dimensions, but the index has {width}");
                 return Err(Error::new(ErrorCode::InvalidArgument, why).into());
             }
             all.push((vectors, live.as_slice()));
         }
         scan(&all, query, &mut best);
-        let mut found = Vec::new();
+        let mut scored = Vec::new();
         let mut numbers = Vec::new();
         for places in best.into_places().chunk_by(|a, b| a.0 == b.0) {
             let segment = &self.segments[places[0].0 as usize].0;
             numbers.clear();
             segment.vectors()?.read(places.iter().map(|(_, at)| *at), &mut numbers)?;
             let cosines = numbers.chunks_exact(query.len()).map(|vector| dot(query, vector));
-            found.extend(cosines.zip(places.iter().map(|(_, at)| segment.texts[*at as usize])));
+            scored.extend(cosines.zip(places.iter().map(|(_, at)| segment.texts[*at as usize])));
         }
-        found.sort_by(|a, b| b.0.total_cmp(&a.0));
-        found.truncate(limit);
-        Ok(found)
+        scored.sort_by(|a, b| b.0.total_cmp(&a.0));
+        scored.truncate(limit);
+        Ok(scored)
     }
 
     /// Compares [`Self::nearest`] with an exact scan and returns the found and total counts of true
@@ -182,14 +182,14 @@ impl Vectors {
                 truth.truncate(NEIGHBOURS);
             }
         }
-        let mut found = 0;
+        let mut recalled = 0;
         let mut wanted = 0;
         for (query, truth) in probes {
             // Accept any of several tied neighbours.
             let least = truth.last().map_or(f32::MAX, |cosine| cosine - 1e-5);
-            found += self.nearest(&query, NEIGHBOURS)?.iter().filter(|hit| hit.0 >= least).count();
+            recalled += self.nearest(&query, NEIGHBOURS)?.iter().filter(|hit| hit.0 >= least).count();
             wanted += truth.len();
         }
-        Ok((found as u32, wanted as u32))
+        Ok((recalled as u32, wanted as u32))
     }
 }

@@ -70,9 +70,9 @@ impl Reader<'_> {
         probes: &[Probe],
         done: &[bool],
     ) -> Result<Vec<(usize, Entry)>> {
-        let mut found = Vec::new();
+        let mut entries = Vec::new();
         if probes.iter().all(|probe| done[probe.2]) {
-            return Ok(found);
+            return Ok(entries);
         }
         let directory = self.directory().await?;
         let mut wanted: Vec<(&Block, &[Probe])> = Vec::new();
@@ -90,21 +90,21 @@ impl Reader<'_> {
                 let rows = self.decode(block, &bytes)?;
                 for &(_, number, position) in *probes {
                     if let Ok(at) = rows.binary_search_by_key(&number, |row| row.number) {
-                        found.push((position, rows[at].entry(keys[position])));
+                        entries.push((position, rows[at].entry(keys[position])));
                     }
                 }
             }
         }
-        Ok(found)
+        Ok(entries)
     }
 
     /// Like [`Self::find`] for keys whose source keys are unknown. It computes the ID of every row
     /// until it has found them all.
     pub async fn search(&self, keys: &[Key], done: &[bool]) -> Result<Vec<(usize, Entry)>> {
-        let mut found = Vec::new();
+        let mut entries = Vec::new();
         let open = done.iter().filter(|is_done| !**is_done).count();
         if open == 0 {
-            return Ok(found);
+            return Ok(entries);
         }
         let directory = self.directory().await?;
         // Higher numbers are usually newer, and changed more often.
@@ -114,13 +114,13 @@ impl Reader<'_> {
                 for row in self.decode(block, &bytes)? {
                     let key = id(row.number);
                     let position = keys.binary_search(&key).ok().filter(|at| !done[*at]);
-                    found.extend(position.map(|position| (position, row.entry(key))));
+                    entries.extend(position.map(|position| (position, row.entry(key))));
                 }
             }
-            if found.len() == open {
+            if entries.len() == open {
                 break;
             }
         }
-        Ok(found)
+        Ok(entries)
     }
 }

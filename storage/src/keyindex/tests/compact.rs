@@ -104,8 +104,8 @@ async fn filters_that_fit_stay_cached_and_reject_almost_all_new_keys() {
     assert!(lake.cache.bytes() <= 20_000);
     lake.store.delete(&runs[0].path).await.unwrap();
     let mut reads = 0;
-    for one in new.chunks(1) {
-        reads += u32::from(lake.lookup(&runs[..1], one, Ordinals::ANY).await.is_err());
+    for single in new.chunks(1) {
+        reads += u32::from(lake.lookup(&runs[..1], single, Ordinals::ANY).await.is_err());
     }
     assert!(reads <= 12, "{reads} false positives");
 }

@@ -84,7 +84,7 @@ async fn the_bytes_of_a_run_are_frozen() {
         keys: None,
     };
     lake.store.put(&old.path, bytes.into()).await.unwrap();
-    assert_eq!(lake.found(&[old], &[1, 2, 3, 700, u32::MAX]).await, frozen_entries());
+    assert_eq!(lake.entries_for(&[old], &[1, 2, 3, 700, u32::MAX]).await, frozen_entries());
 }
 
 #[test]

@@ -10,12 +10,12 @@ async fn the_newest_run_wins_and_tombstones_differ_from_absent_keys() {
     let new = lake.run(&[entry(3, 3), tombstone(4, 3)]).await;
     let runs = [old, middle, new];
     assert_eq!(
-        lake.found(&runs, &[1, 2, 3, 4, 5]).await,
+        lake.entries_for(&runs, &[1, 2, 3, 4, 5]).await,
         [entry(1, 1), entry(2, 2), entry(3, 3), tombstone(4, 3)]
     );
-    assert_eq!(lake.found(&runs[..2], &[2, 3, 4]).await, [entry(2, 2), tombstone(3, 2)]);
-    assert_eq!(lake.found(&[], &[1]).await, []);
-    assert_eq!(lake.found(&runs, &[]).await, []);
+    assert_eq!(lake.entries_for(&runs[..2], &[2, 3, 4]).await, [entry(2, 2), tombstone(3, 2)]);
+    assert_eq!(lake.entries_for(&[], &[1]).await, []);
+    assert_eq!(lake.entries_for(&runs, &[]).await, []);
 }
 
 #[tokio::test]
@@ -36,7 +36,7 @@ async fn keys_at_the_edges_of_blocks_are_found_and_their_neighbours_are_not() {
         let lookup_keys: Vec<u32> = edges.iter().flat_map(|e| [2 * e, 2 * e + 1]).collect();
         let want: Vec<Entry> =
             edges.iter().filter(|e| **e < n).map(|e| entry(2 * e + 1, 7)).collect();
-        assert_eq!(lake.found(&[run], &lookup_keys).await, want, "{n} entries");
+        assert_eq!(lake.entries_for(&[run], &lookup_keys).await, want, "{n} entries");
     }
 }
 
@@ -55,7 +55,7 @@ async fn lookups_can_span_several_requests() {
     let run = lake.run(&Vec::from_iter((0..n).map(|i| entry(i, 1)))).await;
     let every: Vec<u32> = (0..n).step_by(BLOCK_ENTRIES / 2).collect();
     let want: Vec<Entry> = every.iter().map(|i| entry(*i, 1)).collect();
-    assert_eq!(lake.found(&[run], &every).await, want);
+    assert_eq!(lake.entries_for(&[run], &every).await, want);
     assert!(lake.cache.bytes() <= 8 << 20);
 }
 

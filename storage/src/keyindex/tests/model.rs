@@ -66,8 +66,8 @@ async fn against_a_map(commits: Vec<Commit>, upgrade_at: i64, cache: usize) {
         let mut fresh = loaded(first..first + count);
         fresh.iter_mut().for_each(|entry| entry.version = version);
         fresh[0].state = State::Tombstone;
-        let known: Vec<Entry> = fresh.iter().filter_map(|e| map.get(&e.key).copied()).collect();
-        assert_eq!(lake.lookup(&state.index, &fresh, ordinals(&fresh)).await.unwrap(), known);
+        let expected: Vec<Entry> = fresh.iter().filter_map(|e| map.get(&e.key).copied()).collect();
+        assert_eq!(lake.lookup(&state.index, &fresh, ordinals(&fresh)).await.unwrap(), expected);
         if version < upgrade_at {
             state.index.push(lake.run(&fresh).await);
             map.extend(fresh.iter().map(|entry| (entry.key, *entry)));

@@ -79,10 +79,10 @@ async fn range_run(lake: &Lake, runs: &[IndexRun], rows: &[(Text, RangeRow)]) ->
 async fn named(lake: &Lake, runs: &[IndexRun], texts: &[Text]) -> crate::Result<Vec<Entry>> {
     let mut keys = Vec::from_iter(texts.iter().map(id));
     keys.sort_unstable();
-    let mut found = Vec::new();
-    lake.index(runs).await.lookup_named(&keys, &names(texts), |entry| found.push(entry)).await?;
-    found.sort_by_key(|entry| entry.key);
-    Ok(found)
+    let mut entries = Vec::new();
+    lake.index(runs).await.lookup_named(&keys, &names(texts), |entry| entries.push(entry)).await?;
+    entries.sort_by_key(|entry| entry.key);
+    Ok(entries)
 }
 
 /// The shape, first number, count and step of the keys, whether they go to a sorted run, and
@@ -116,9 +116,9 @@ async fn against_a_map(commits: Vec<Commit>, sort_rows: usize) {
     for (version, (shape, first, count, step, is_sorted, merges)) in (0i64..).zip(commits) {
         let mut texts = Vec::from_iter((0..count).map(|n| text(shape, first + n * step)));
         let asked = entries_of(&rows_of(&texts, version));
-        let known = Vec::from_iter(asked.iter().filter_map(|entry| map.get(&entry.key).copied()));
-        assert_eq!(named(&lake, &state.index, &texts).await.unwrap(), known);
-        assert_eq!(lake.lookup(&state.index, &asked, Ordinals::ANY).await.unwrap(), known);
+        let expected = Vec::from_iter(asked.iter().filter_map(|entry| map.get(&entry.key).copied()));
+        assert_eq!(named(&lake, &state.index, &texts).await.unwrap(), expected);
+        assert_eq!(lake.lookup(&state.index, &asked, Ordinals::ANY).await.unwrap(), expected);
         texts.retain(|text| is_sorted || !in_sorted_runs.contains(&id(text)));
         let rows = rows_of(&texts, version);
         let mut fresh = entries_of(&rows);
@@ -193,8 +193,8 @@ async fn a_large_run_is_tiny_and_a_lookup_reads_only_its_block() {
     bytes[0] ^= 1;
     lake.store.put(&runs[0].path, bytes.into()).await.unwrap();
     lake.cache.forget(runs[0].id);
-    let found = named(&lake, &runs, &[rows[12_345].0.clone()]).await;
-    assert_eq!(found.unwrap(), entries_of(&rows[12_345..12_346]));
+    let entries = named(&lake, &runs, &[rows[12_345].0.clone()]).await;
+    assert_eq!(entries.unwrap(), entries_of(&rows[12_345..12_346]));
     assert!(named(&lake, &runs, &[rows[5].0.clone()]).await.is_err());
 }
 

@@ -136,9 +136,9 @@ fn over(counting: Counting) -> (Lake, Arc<Counting>) {
 async fn cached_blocks_cost_no_request() {
     let (mut lake, counting) = over(Counting::default());
     let run = lake.run(&[entry(1, 1)]).await;
-    assert_eq!(lake.found(std::slice::from_ref(&run), &[1]).await, [entry(1, 1)]);
+    assert_eq!(lake.entries_for(std::slice::from_ref(&run), &[1]).await, [entry(1, 1)]);
     let requests = counting.ranges.load(Ordering::SeqCst);
-    assert_eq!(lake.found(&[run], &[1]).await, [entry(1, 1)]);
+    assert_eq!(lake.entries_for(&[run], &[1]).await, [entry(1, 1)]);
     assert_eq!(counting.ranges.load(Ordering::SeqCst), requests);
 }
 
@@ -152,7 +152,7 @@ async fn entries_merged_with_older_runs_are_written_once() {
     add_run(&lake.target(), &[old], fresh, Ordinals::ANY, &mut delta).await.unwrap();
     assert_eq!(counting.puts.load(Ordering::SeqCst), before + 1);
     assert_eq!(
-        lake.found(&delta.index_added, &[1, 2, 3]).await,
+        lake.entries_for(&delta.index_added, &[1, 2, 3]).await,
         [entry(1, 1), entry(2, 2), entry(3, 1)]
     );
 }

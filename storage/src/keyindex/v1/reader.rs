@@ -73,17 +73,17 @@ impl Reader {
             .filter_map(|i| Some((self.block_of(&keys[i])?, i)))
             .collect();
         let groups: Vec<&[(usize, usize)]> = wanted.chunk_by(|a, b| a.0 == b.0).collect();
-        let mut found = Vec::new();
+        let mut entries = Vec::new();
         for request in groups.chunks(FETCH) {
             let numbers: Vec<usize> = request.iter().map(|group| group[0].0).collect();
             let blocks = self.read(&numbers).await?;
             for (group, block) in request.iter().zip(blocks) {
                 for &(_, i) in *group {
-                    found.extend(block.find(&keys[i])?.map(|entry| (i, entry)));
+                    entries.extend(block.find(&keys[i])?.map(|entry| (i, entry)));
                 }
             }
         }
-        Ok(found)
+        Ok(entries)
     }
 
     /// Appends the entries of one step of a scan.

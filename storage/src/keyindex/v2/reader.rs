@@ -133,9 +133,9 @@ impl Reader<'_> {
     /// Looks up the keys that are not `done`, and returns each entry with its key's position.
     pub async fn find(&self, keys: &[Key], done: &[bool]) -> Result<Vec<(usize, Entry)>> {
         let candidates = candidates(self.filter(keys.len()).await?.as_deref(), keys, done);
-        let mut found = Vec::new();
+        let mut entries = Vec::new();
         if candidates.is_empty() {
-            return Ok(found);
+            return Ok(entries);
         }
         let footer = self.footer().await?;
         let wanted: Vec<(usize, usize)> = candidates
@@ -153,12 +153,12 @@ impl Reader<'_> {
                 let block = footer.block(group[0].0, bytes).ok_or_else(|| self.corrupt_block())?;
                 for &(_, i) in group {
                     if let Some(at) = block.position(u128::from_be_bytes(keys[i])) {
-                        found.push((i, block.entry(at).ok_or_else(|| self.corrupt_block())?));
+                        entries.push((i, block.entry(at).ok_or_else(|| self.corrupt_block())?));
                     }
                 }
             }
         }
-        Ok(found)
+        Ok(entries)
     }
 
     /// Appends the entries of a block, if it exists. A scan must read the blocks in order.

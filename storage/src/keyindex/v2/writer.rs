@@ -77,9 +77,9 @@ impl Writer {
     /// Adds an entry. The caller ensures that keys ascend.
     pub fn push(&mut self, entry: &Entry) {
         let key = u128::from_be_bytes(entry.key);
-        let own = Base::of(entry);
-        let number = self.base_for(&own, entry.commit.0);
-        let fields = own.fields(number, &self.footer.bases[number]);
+        let entry_base = Base::of(entry);
+        let number = self.base_for(&entry_base, entry.commit.0);
+        let fields = entry_base.fields(number, &self.footer.bases[number]);
         self.block.push(Pending { key, hash: entry.hash, fields });
         self.keys.push(key);
         if self.block.len() == BLOCK_ENTRIES {
@@ -87,9 +87,9 @@ impl Writer {
         }
     }
 
-    fn base_for(&mut self, own: &Base, commit: u64) -> usize {
-        let file = own.file.map_or((0, 0), |file| file.0.as_u64_pair());
-        let origin = (own.file.is_some(), own.shard, file);
+    fn base_for(&mut self, entry_base: &Base, commit: u64) -> usize {
+        let file = entry_base.file.map_or((0, 0), |file| file.0.as_u64_pair());
+        let origin = (entry_base.file.is_some(), entry_base.shard, file);
         if let Some(number) = self.by_commit.get(&(origin, commit)) {
             return *number;
         }
@@ -99,7 +99,7 @@ impl Writer {
             return shared;
         }
         self.by_commit.insert((origin, commit), next);
-        self.footer.bases.push(*own);
+        self.footer.bases.push(*entry_base);
         next
     }
 

@@ -127,9 +127,9 @@ mod tests {
     #[async_trait]
     impl HttpService for HangsUp {
         async fn call(&self, _: HttpRequest) -> Result<HttpResponse, HttpError> {
-            let (ours, _) = tokio::io::duplex(64);
+            let (client_end, _) = tokio::io::duplex(64);
             let (mut requests, connection) =
-                hyper::client::conn::http1::handshake(TokioIo::new(ours)).await.unwrap();
+                hyper::client::conn::http1::handshake(TokioIo::new(client_end)).await.unwrap();
             drop(connection);
             let e = requests.send_request(hyper::Request::new(String::new())).await.unwrap_err();
             Err(HttpError::new(HttpErrorKind::Unknown, e))

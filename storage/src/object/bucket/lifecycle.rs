@@ -116,7 +116,7 @@ pub(crate) async fn versioning_warning(
         return Ok(None);
     }
     let rules = client.get_bucket_lifecycle_configuration().bucket(lake.bucket).send().await;
-    let expires = rules.ok().and_then(|found| found.rules).unwrap_or_default().iter().any(|rule| {
+    let expires = rules.ok().and_then(|configuration| configuration.rules).unwrap_or_default().iter().any(|rule| {
         let scope = scope_of(rule);
         *rule.status() == ExpirationStatus::Enabled
             && rule.noncurrent_version_expiration().is_some()
@@ -164,14 +164,14 @@ impl Lake<'_> {
 
     /// Returns whether a rule's prefix overlaps the lake's.
     fn overlaps(&self, scope: &Scope<'_>) -> bool {
-        let ours = self.root();
-        ours.starts_with(scope.prefix) || scope.prefix.starts_with(&ours)
+        let lake_root = self.root();
+        lake_root.starts_with(scope.prefix) || scope.prefix.starts_with(&lake_root)
     }
 
     /// Rejects rules that delete or archive lake files. Rules with a tag filter only cause a
     /// warning, because Lakewright does not tag objects.
     pub(crate) fn check_rules(&self, rules: &[LifecycleRule]) -> Result<Findings, Error> {
-        let mut found = Findings::default();
+        let mut findings = Findings::default();
         for rule in rules.iter().filter(|r| *r.status() == ExpirationStatus::Enabled) {
             let scope = scope_of(rule);
             if !self.overlaps(&scope) {
@@ -200,13 +200,13 @@ impl Lake<'_> {
                 (format!("moves objects to {}", class.as_str()), so)
             } else {
                 if classes().any(|class| *class == Class::IntelligentTiering) && !scope.tagged {
-                    found.tiered_by = Some(name);
+                    findings.tiered_by = Some(name);
                 }
                 continue;
             };
-            found.warnings.extend(self.fault(&format!("{name} {does}"), &scope, so)?);
+            findings.warnings.extend(self.fault(&format!("{name} {does}"), &scope, so)?);
         }
-        Ok(found)
+        Ok(findings)
     }
 
     /// Checks Intelligent-Tiering configurations, which can archive files that are unread for
@@ -217,11 +217,11 @@ impl Lake<'_> {
         configurations: &[IntelligentTieringConfiguration],
     ) -> Result<Vec<String>, Error> {
         let mut warnings = Vec::new();
-        for one in configurations.iter().filter(|c| {
+        for configuration in configurations.iter().filter(|c| {
             *c.status() == IntelligentTieringStatus::Enabled && !c.tierings().is_empty()
         }) {
-            let filter = one.filter();
-            let and = one.filter().and_then(|f| f.and());
+            let filter = configuration.filter();
+            let and = configuration.filter().and_then(|f| f.and());
             let scope = Scope {
                 prefix: filter
                     .and_then(|f| f.prefix())
@@ -233,7 +233,7 @@ impl Lake<'_> {
             if self.overlaps(&scope) {
                 let does = format!(
                     "Intelligent-Tiering configuration {:?} of bucket {} archives objects",
-                    one.id(),
+                    configuration.id(),
                     self.bucket
                 );
                 let so = format!(
@@ -332,9 +332,9 @@ mod tests {
                 "{prefix}"
             );
             for class in [Class::Glacier, Class::DeepArchive] {
-                let found = LAKE.check_rules(&[rule(Some(prefix), None, Some(class.clone()))]);
-                assert_eq!(found.is_err(), refused, "{prefix} {class}");
-                if let Err(e) = found {
+                let checked = LAKE.check_rules(&[rule(Some(prefix), None, Some(class.clone()))]);
+                assert_eq!(checked.is_err(), refused, "{prefix} {class}");
+                if let Err(e) = checked {
                     assert!(
                         e.message.contains("\"r1\"")
                             && e.message.contains(class.as_str())
@@ -377,9 +377,9 @@ mod tests {
                 .build()
                 .unwrap()
         };
-        let found =
+        let findings =
             LAKE.check_rules(&[rule(Some(""), None, Some(Class::IntelligentTiering))]).unwrap();
-        let moved = found.tiered_by.unwrap();
+        let moved = findings.tiered_by.unwrap();
         assert_eq!(
             LAKE.check_tiering(&moved, &[tiering("", false), tiering("other/", true)]).unwrap(),
             Vec::<String>::new()

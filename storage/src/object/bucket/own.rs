@@ -135,9 +135,9 @@ mod tests {
 
     #[test]
     fn equivalent_addresses_match_the_lake_and_others_do_not() {
-        let own = |config: &StoreConfig| OwnBucket::of(config, ClusterId::generate()).unwrap();
-        let aws = own(&at("s3://lake/prod/node", None));
-        let minio = own(&at("s3://lake/prod/node", Some("https://minio.example.com")));
+        let bucket_of = |config: &StoreConfig| OwnBucket::of(config, ClusterId::generate()).unwrap();
+        let aws = bucket_of(&at("s3://lake/prod/node", None));
+        let minio = bucket_of(&at("s3://lake/prod/node", Some("https://minio.example.com")));
         for url in [
             "s3://lake/prod/node",
             "s3://lake/prod/node/",
@@ -217,7 +217,7 @@ mod tests {
         })
         .await;
         let lake = at("s3://lake/prod/node", Some("https://minio.example.com"));
-        let own = OwnBucket::of(&lake, cluster).unwrap();
+        let bucket = OwnBucket::of(&lake, cluster).unwrap();
         let other = OwnBucket::of(&lake, ClusterId::generate()).unwrap();
         let source = |url: &str| StoreConfig { url: url.into(), ..server.config.clone() };
         for (url, is_lake) in [
@@ -227,8 +227,8 @@ mod tests {
             ("s3://exports", false),
             ("s3://closed", false),
         ] {
-            assert!(!own.is_named_by(&source(url)), "{url}");
-            assert_eq!(own.is_aliased_by(&source(url)).await.unwrap(), is_lake, "{url}");
+            assert!(!bucket.is_named_by(&source(url)), "{url}");
+            assert_eq!(bucket.is_aliased_by(&source(url)).await.unwrap(), is_lake, "{url}");
             assert!(!other.is_aliased_by(&source(url)).await.unwrap(), "{url}");
         }
     }

@@ -108,9 +108,9 @@ fn with_encryption(mut builder: AmazonS3Builder, config: &StoreConfig) -> Result
 
 /// Recovers the coded error of a [`StoreConfig::identity`].
 fn credentials_error(e: object_store::Error) -> StorageError {
-    let own =
+    let inner =
         std::error::Error::source(&e).and_then(|cause| cause.downcast_ref::<Error>()).cloned();
-    own.map_or_else(|| e.into(), StorageError::from)
+    inner.map_or_else(|| e.into(), StorageError::from)
 }
 
 fn refuse(code: ErrorCode, message: String) -> Error {

@@ -65,9 +65,9 @@ async fn fetch(store: &Store, bundle: &str) -> Result<Option<Bytes>> {
 #[boxed]
 pub async fn parts(store: &Store, bundle: &str) -> Result<Vec<(String, u64)>> {
     let Some(bytes) = fetch(store, bundle).await? else { return Ok(Vec::new()) };
-    let found = directory(&bytes)
+    let parts = directory(&bytes)
         .ok_or_else(|| StorageError::corrupt(bundle, "its list of parts is invalid"))?;
-    Ok(found.into_iter().map(|(key, part)| (key, part.size())).collect())
+    Ok(parts.into_iter().map(|(key, part)| (key, part.size())).collect())
 }
 
 /// Lists the key and size of each file below a prefix, with the parts of a bundle in its place.

@@ -46,13 +46,13 @@ impl PartStore {
     /// Returns a part whose bundle exists. Bundles are small, so they are read whole.
     async fn bundled(&self, key: &Path) -> Result<Option<(ObjectMeta, Bytes)>> {
         let Some(part) = Part::of(key.as_ref()) else { return Ok(None) };
-        let found = match self.0.get(&Path::parse(&part.bundle)?).await {
+        let response = match self.0.get(&Path::parse(&part.bundle)?).await {
             Err(Error::NotFound { .. }) => return Ok(None),
-            found => found?,
+            response => response?,
         };
-        let meta = found.meta.clone();
+        let meta = response.meta.clone();
         // A copy does not keep the other parts in the caller's cache.
-        let file = Bytes::copy_from_slice(&cut(&found.bytes().await?, &part));
+        let file = Bytes::copy_from_slice(&cut(&response.bytes().await?, &part));
         Ok(Some((ObjectMeta { location: key.clone(), size: file.len() as u64, ..meta }, file)))
     }
 }

@@ -203,9 +203,9 @@ fn overwrite(dest: &FsPath, payload: &PutPayload) -> io::Result<bool> {
         return Ok(false);
     }
     let file = File::options().write(true).open(dest)?;
-    let found = file.metadata()?;
+    let metadata = file.metadata()?;
     // Another link belongs to a copy of the lake, which must not change.
-    if found.len() != length as u64 || found.nlink() != 1 {
+    if metadata.len() != length as u64 || metadata.nlink() != 1 {
         return Ok(false);
     }
     file.write_all_at(&Bytes::from(payload.clone()), 0).map(|()| true)

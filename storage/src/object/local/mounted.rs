@@ -30,22 +30,22 @@ impl Mounted {
     /// directory with a cluster marker is accepted.
     pub fn check(&self) -> io::Result<()> {
         let now = numbers(&self.root)?;
-        let mut known = self.known.lock();
-        if now != *known {
+        let mut last_seen = self.known.lock();
+        if now != *last_seen {
             if !self.root.join(CLUSTER_MARKER).is_file() {
                 return Err(io::Error::other(
                     "the directory no longer contains the lake; check that its file system is mounted",
                 ));
             }
-            *known = now;
+            *last_seen = now;
         }
         Ok(())
     }
 }
 
 fn numbers(root: &Path) -> io::Result<(u64, u64)> {
-    let found = root.metadata()?;
-    Ok((found.dev(), found.ino()))
+    let metadata = root.metadata()?;
+    Ok((metadata.dev(), metadata.ino()))
 }
 
 #[cfg(test)]

@@ -306,10 +306,10 @@ impl Validator<'_> {
         for (i, entity) in entities.iter().enumerate() {
             for (j, field) in entity.fields.iter().enumerate() {
                 let Some((table, column)) = &field.references else { continue };
-                let known = entities
+                let is_declared = entities
                     .iter()
                     .any(|e| e.table == *table && e.fields.iter().any(|f| f.name == *column));
-                if !known {
+                if !is_declared {
                     self.at = (i, "fields", j);
                     self.error("references:", format!("the pack has no column {table}.{column}"));
                 }
@@ -420,8 +420,8 @@ impl Validator<'_> {
         // Append these last, because `first_of` and rules refer to columns by index.
         for (j, f) in raw_fields.iter().enumerate() {
             self.at = (at, "fields", j);
-            let own = self.of_record(f, &fields);
-            fields.extend(own);
+            let record_fields = self.of_record(f, &fields);
+            fields.extend(record_fields);
         }
         let mut rules: Vec<Rule> = Vec::new();
         for (j, value) in raw.rules.iter().enumerate() {
@@ -432,10 +432,10 @@ impl Validator<'_> {
             }
             rules.extend(self.rule(&r, &raw_fields));
         }
-        let mut known = Vec::new();
+        let mut known_paths = Vec::new();
         for (j, path) in raw.known.iter().enumerate() {
             self.at = (at, "known", j);
-            known.extend(self.path(path));
+            known_paths.extend(self.path(path));
         }
         let lookups = self.lookups(at, raw, &raw_fields);
         if self.errors.len() > before {
@@ -464,7 +464,7 @@ impl Validator<'_> {
             missing_is_null: raw.missing == Missing::Null,
             fields,
             rules,
-            known,
+            known: known_paths,
             lookups,
             rates: Arc::clone(rates),
             list,

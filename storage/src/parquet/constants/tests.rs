@@ -59,21 +59,21 @@ fn compare(batches: &[RecordBatch], skip: usize) -> usize {
         groups.write(batch, &[]).unwrap();
         standard.write(batch).unwrap();
     }
-    let ours = open(groups.finish(Vec::new()).unwrap());
-    let theirs = open(standard.into_inner().unwrap());
+    let actual = open(groups.finish(Vec::new()).unwrap());
+    let reference = open(standard.into_inner().unwrap());
     for at in 0..6 {
-        let [a, b] = [&ours, &theirs].map(|file| {
-            let found = file.metadata().row_group(0).column(at).statistics().unwrap();
-            (found.min_bytes_opt(), found.max_bytes_opt(), found.null_count_opt())
+        let [a, b] = [&actual, &reference].map(|file| {
+            let statistics = file.metadata().row_group(0).column(at).statistics().unwrap();
+            (statistics.min_bytes_opt(), statistics.max_bytes_opt(), statistics.null_count_opt())
         });
         assert_eq!(a, b, "column {at}");
     }
-    let chunks = ours.metadata().row_group(0).columns().iter();
+    let chunks = actual.metadata().row_group(0).columns().iter();
     let constants = chunks.filter(|chunk| chunk.compression() == Compression::UNCOMPRESSED).count();
     let rows = |file: Reader| -> Vec<RecordBatch> {
         file.with_offset(skip).build().unwrap().map(Result::unwrap).collect()
     };
-    assert_eq!(rows(ours), rows(theirs));
+    assert_eq!(rows(actual), rows(reference));
     constants
 }
 
@@ -91,9 +91,9 @@ fn runs_span_pages_and_fall_back_when_they_are_too_many() {
 fn texts_repeat_only_with_equal_bytes_and_lengths() {
     let texts = StringArray::from(vec!["ab", "aa", "aa", "a", "aaa", "", ""]);
     let slices = [(0, 2), (1, 2), (1, 4), (5, 2)];
-    let found =
+    let repeats =
         slices.map(|(at, rows)| super::repeats_first(&arrow_array::Array::slice(&texts, at, rows)));
-    assert_eq!(found, [false, true, false, true]);
+    assert_eq!(repeats, [false, true, false, true]);
 }
 
 proptest! {

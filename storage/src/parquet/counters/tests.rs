@@ -63,22 +63,22 @@ fn compare(parts: &[Vec<i64>], skip: usize) -> usize {
         groups.write(batch, &[]).unwrap();
         standard.write(batch).unwrap();
     }
-    let ours = open(groups.finish(Vec::new()).unwrap());
-    let theirs = open(standard.into_inner().unwrap());
+    let actual = open(groups.finish(Vec::new()).unwrap());
+    let reference = open(standard.into_inner().unwrap());
     let all = concat_batches(&schema, &batches).unwrap();
     for at in 0..COLUMNS {
-        let [own, other] = [&ours, &theirs].map(|file| {
-            let found = file.metadata().row_group(0).column(at).statistics().unwrap();
-            (found.min_bytes_opt(), found.max_bytes_opt(), found.null_count_opt())
+        let [actual_bounds, other] = [&actual, &reference].map(|file| {
+            let statistics = file.metadata().row_group(0).column(at).statistics().unwrap();
+            (statistics.min_bytes_opt(), statistics.max_bytes_opt(), statistics.null_count_opt())
         });
-        assert_eq!(own, other, "column {at}");
+        assert_eq!(actual_bounds, other, "column {at}");
         if let Some(texts) = all.column(at).as_string_opt() {
-            check_page_bounds(&ours, at, texts);
+            check_page_bounds(&actual, at, texts);
         }
     }
-    let chunks = ours.metadata().row_group(0).columns().iter();
+    let chunks = actual.metadata().row_group(0).columns().iter();
     let derived = chunks.filter(|chunk| chunk.compression() != Compression::UNCOMPRESSED).count();
-    let rows = Vec::from_iter(ours.with_offset(skip).build().unwrap().map(|rows| rows.unwrap()));
+    let rows = Vec::from_iter(actual.with_offset(skip).build().unwrap().map(|rows| rows.unwrap()));
     assert_eq!(concat_batches(&schema, &rows).unwrap(), all.slice(skip, all.num_rows() - skip));
     derived
 }

@@ -48,7 +48,7 @@ impl Copies {
             }
             for (at, step) in lookup.steps.iter().enumerate() {
                 let Some(batches) = removed.get(&step.table) else { continue };
-                let on: Vec<&str> = step.on.iter().map(|(theirs, _)| theirs.as_str()).collect();
+                let on: Vec<&str> = step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
                 let mut tuples = Tuples::default();
                 for batch in batches {
                     each_tuple(batch, &on, |_, tuple| super::insert(&mut tuples, tuple))?;
@@ -74,11 +74,11 @@ impl Copies {
 
     /// Returns the positions of the rows that hold copies, once per lookup.
     pub fn rows(&self, rows: &RecordBatch) -> Result<Vec<usize>> {
-        let mut found = Vec::new();
+        let mut positions = Vec::new();
         for lookup in 0..self.reach.len() {
-            found.extend(self.mask(lookup, rows)?.values().set_indices());
+            positions.extend(self.mask(lookup, rows)?.values().set_indices());
         }
-        Ok(found)
+        Ok(positions)
     }
 
     /// Replaces the copies with the result of the lookup in the current source tables.
@@ -108,13 +108,13 @@ impl Copies {
         let reach = &self.reach[lookup];
         let mut cells = Vec::new();
         for (field, values) in &reach.fields {
-            let own = field.of_record.as_ref().and_then(|own| rows.column_by_name(own));
-            cells.push((texts(rows, &field.name)?, own, values));
+            let record_values = field.of_record.as_ref().and_then(|name| rows.column_by_name(name));
+            cells.push((texts(rows, &field.name)?, record_values, values));
         }
         let is_copy = |row: usize| {
             let mut is_equal = false;
-            for (texts, own, values) in &cells {
-                if own.is_some_and(|own| own.is_valid(row)) {
+            for (texts, record_values, values) in &cells {
+                if record_values.is_some_and(|column| column.is_valid(row)) {
                     continue;
                 }
                 let value = texts.is_valid(row).then(|| texts.value(row).to_owned());

@@ -79,10 +79,10 @@ impl Lookups {
             .fields()
             .iter()
             .filter_map(|f| match &f.source {
-                FieldSource::Lookup(name, theirs) => {
+                FieldSource::Lookup(name, taken) => {
                     let lookup = lookups.iter().position(|l| l.name == *name)?;
-                    let of_record = entity.of_record(&f.name).map(|own| own.name.clone());
-                    Some(Field { name: f.name.clone(), lookup, theirs: theirs.clone(), of_record })
+                    let of_record = entity.of_record(&f.name).map(|record_field| record_field.name.clone());
+                    Some(Field { name: f.name.clone(), lookup, theirs: taken.clone(), of_record })
                 }
                 _ => None,
             })
@@ -119,7 +119,7 @@ impl Lookups {
     pub fn joins(&self, table: &str) -> Vec<String> {
         let steps = self.lookups.iter().flat_map(|l| &l.steps).filter(|s| s.table == table);
         let mut columns: Vec<String> =
-            steps.flat_map(|s| s.on.iter().map(|(theirs, _)| theirs.clone())).collect();
+            steps.flat_map(|s| s.on.iter().map(|(joined_column, _)| joined_column.clone())).collect();
         columns.sort();
         columns.dedup();
         columns
@@ -134,7 +134,7 @@ impl Lookups {
         self.lookups[lookup]
             .steps
             .first()
-            .map_or_else(Vec::new, |s| s.on.iter().map(|(_, ours)| ours.as_str()).collect())
+            .map_or_else(Vec::new, |s| s.on.iter().map(|(_, join_column)| join_column.as_str()).collect())
     }
 
     /// Returns `rows` with the lookup columns filled.
@@ -145,20 +145,20 @@ impl Lookups {
             if fields.is_empty() {
                 continue;
             }
-            let theirs: Vec<&str> = fields.iter().map(|f| f.theirs.as_str()).collect();
-            let found = self.find(lookup, rows, &theirs).await?;
+            let taken: Vec<&str> = fields.iter().map(|f| f.theirs.as_str()).collect();
+            let matches = self.find(lookup, rows, &taken).await?;
             for field in fields {
                 let index = rows.schema_ref().index_of(&field.name)?;
-                let looked_up = found.column(
+                let looked_up = matches.column(
                     &field.theirs,
                     rows.schema_ref().field(index).data_type(),
                     rows.num_rows(),
                 )?;
                 columns[index] =
-                    match field.of_record.as_ref().and_then(|own| rows.column_by_name(own)) {
-                        Some(own) if own.null_count() == 0 => Arc::clone(own),
-                        Some(own) if own.null_count() < own.len() => {
-                            zip(&is_not_null(own)?, own, &looked_up)?
+                    match field.of_record.as_ref().and_then(|name| rows.column_by_name(name)) {
+                        Some(record_values) if record_values.null_count() == 0 => Arc::clone(record_values),
+                        Some(record_values) if record_values.null_count() < record_values.len() => {
+                            zip(&is_not_null(record_values)?, record_values, &looked_up)?
                         }
                         _ => looked_up,
                     };
@@ -173,11 +173,11 @@ impl Lookups {
         let mut columns = rows.columns().to_vec();
         let mut is_same = true;
         for field in &self.fields {
-            let Some(own) = field.of_record.as_ref().filter(|own| was.index_of(own).is_err())
+            let Some(record_column) = field.of_record.as_ref().filter(|name| was.index_of(name).is_err())
             else {
                 continue;
             };
-            columns[rows.schema_ref().index_of(own)?] =
+            columns[rows.schema_ref().index_of(record_column)?] =
                 Arc::clone(super::merge::batch::column(&rows, &field.name)?);
             is_same = false;
         }
@@ -187,7 +187,7 @@ impl Lookups {
         Ok(RecordBatch::try_new(rows.schema(), columns)?)
     }
 
-    async fn find(&self, lookup: &Lookup, rows: &RecordBatch, theirs: &[&str]) -> Result<Matches> {
+    async fn find(&self, lookup: &Lookup, rows: &RecordBatch, taken: &[&str]) -> Result<Matches> {
         let is_empty =
             |table: &String| self.sources.get(table).is_none_or(|state| state.files.is_empty());
         if lookup.steps.iter().any(|step| is_empty(&step.table)) {
@@ -208,13 +208,13 @@ impl Lookups {
             if wanted.is_empty() {
                 break;
             }
-            let on: Vec<&str> = step.on.iter().map(|(theirs, _)| theirs.as_str()).collect();
+            let on: Vec<&str> = step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
             let Some(next) = lookup.steps.get(i + 1) else {
                 return self
-                    .latest_matches(&step.table, &on, lookup.latest.as_deref(), theirs, &wanted)
+                    .latest_matches(&step.table, &on, lookup.latest.as_deref(), taken, &wanted)
                     .await;
             };
-            let onward: Vec<&str> = next.on.iter().map(|(_, ours)| ours.as_str()).collect();
+            let onward: Vec<&str> = next.on.iter().map(|(_, join_column)| join_column.as_str()).collect();
             let mut reached = RowsByJoinKey::default();
             let mut matches = 0;
             let mut batches = self.rows_of(&step.table, &[on.clone(), onward.clone()].concat());
@@ -249,12 +249,12 @@ impl Lookups {
         table: &str,
         on: &[&str],
         latest: Option<&str>,
-        theirs: &[&str],
+        taken_columns: &[&str],
         wanted: &RowsByJoinKey,
     ) -> Result<Matches> {
-        let mut found = Matches::default();
+        let mut matches = Matches::default();
         let order = ["_commit_seq", "_address_offset", "_address_shard"];
-        let columns = [on, theirs, latest.as_slice(), &order].concat();
+        let columns = [on, taken_columns, latest.as_slice(), &order].concat();
         let mut batches = self.rows_of(table, &columns);
         while let Some(batch) = batches.try_next().await? {
             let mut orders = Vec::with_capacity(4);
@@ -265,7 +265,7 @@ impl Lookups {
                 orders.push(int64_column(&batch, name)?);
             }
             let mut taken: Vec<u32> = Vec::new();
-            let number = found.batches.len();
+            let number = matches.batches.len();
             each_tuple(&batch, on, |row, tuple| {
                 let Some(rows) = wanted.get(tuple) else { return };
                 let at = row as usize;
@@ -273,8 +273,8 @@ impl Lookups {
                     orders.iter().map(|o| o.is_valid(at).then(|| o.value(at))).collect();
                 let mut better = false;
                 for target in rows {
-                    if found.best.get(target).is_none_or(|b| b.rank < rank) {
-                        found.best.insert(
+                    if matches.best.get(target).is_none_or(|b| b.rank < rank) {
+                        matches.best.insert(
                             *target,
                             BestMatch { rank: rank.clone(), batch: number, row: taken.len() },
                         );
@@ -286,16 +286,16 @@ impl Lookups {
                 }
             })?;
             if !taken.is_empty() {
-                let picked: Vec<usize> = theirs
+                let picked: Vec<usize> = taken_columns
                     .iter()
                     .filter_map(|name| batch.schema_ref().index_of(name).ok())
                     .collect();
-                found
+                matches
                     .batches
                     .push(take_record_batch(&batch.project(&picked)?, &UInt32Array::from(taken))?);
             }
         }
-        Ok(found)
+        Ok(matches)
     }
 
     /// Returns, per lookup, the join keys of the rows affected by changes to `table`.
@@ -308,7 +308,7 @@ impl Lookups {
         for lookup in &self.lookups {
             let mut starts = Tuples::default();
             for (i, step) in lookup.steps.iter().enumerate().filter(|(_, s)| s.table == table) {
-                let on: Vec<&str> = step.on.iter().map(|(theirs, _)| theirs.as_str()).collect();
+                let on: Vec<&str> = step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
                 let mut tuples = Tuples::default();
                 for batch in changed {
                     each_tuple(batch, &on, |_, tuple| insert(&mut tuples, tuple))?;
@@ -328,8 +328,8 @@ impl Lookups {
             }
             let step = &lookup.steps[i];
             let next = &lookup.steps[i + 1];
-            let on: Vec<&str> = step.on.iter().map(|(theirs, _)| theirs.as_str()).collect();
-            let onward: Vec<&str> = next.on.iter().map(|(_, ours)| ours.as_str()).collect();
+            let on: Vec<&str> = step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
+            let onward: Vec<&str> = next.on.iter().map(|(_, join_column)| join_column.as_str()).collect();
             let mut before = Tuples::default();
             let mut batches = self.rows_of(&step.table, &[on.clone(), onward.clone()].concat());
             while let Some(batch) = batches.try_next().await? {

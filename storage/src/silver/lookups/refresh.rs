@@ -85,10 +85,10 @@ impl MergeSession {
         let filled = lookups.fill(&batch).await?;
         let mut differs: Option<BooleanArray> = None;
         for name in lookups.columns() {
-            let one = distinct(column(&batch, name)?, column(&filled, name)?)?;
+            let column_differs = distinct(column(&batch, name)?, column(&filled, name)?)?;
             differs = Some(match differs {
-                Some(others) => or(&others, &one)?,
-                None => one,
+                Some(others) => or(&others, &column_differs)?,
+                None => column_differs,
             });
         }
         let Some(differs) = differs.filter(|d| d.true_count() > 0) else { return Ok(0) };

@@ -45,10 +45,10 @@ async fn record_value_takes_precedence_including_in_older_files() {
     let lookups =
         Lookups::new(context().store, order, BTreeMap::new(), BTreeMap::new(), false).unwrap();
     let schema = order.silver_schema();
-    let rows = |region: ArrayRef, own: ArrayRef| {
+    let rows = |region: ArrayRef, record_region: ArrayRef| {
         let columns = schema.fields().iter().map(|f| match f.name().as_str() {
             "region" => Arc::clone(&region),
-            "_record_region" => Arc::clone(&own),
+            "_record_region" => Arc::clone(&record_region),
             _ => new_null_array(f.data_type(), 2),
         });
         let nullable: Vec<_> =

@@ -401,12 +401,12 @@ async fn copy(
             Arc::new(StringArray::from_iter_values(places.iter().map(|row| share.change(*row))));
         let mut out: Vec<ArrayRef> = Vec::with_capacity(context.changes_schema.fields().len());
         for field in context.changes_schema.fields() {
-            let own = match field.name().as_str() {
+            let computed = match field.name().as_str() {
                 SOURCE_KEY => share.source_keys(&places),
                 name => origin.column(context, name, &change),
             };
-            out.push(match (own, batch.column_by_name(field.name())) {
-                (Some(own), _) => own,
+            out.push(match (computed, batch.column_by_name(field.name())) {
+                (Some(computed), _) => computed,
                 (None, Some(column)) if column.data_type() == field.data_type() => {
                     Arc::clone(column)
                 }

@@ -37,9 +37,9 @@ impl LateRecords {
         self.0.is_empty()
     }
 
-    fn yields(&self, own: RecordAddress, other: RecordAddress) -> bool {
-        let last = self.0.range((own.shard, 0)..=(own.shard, own.offset)).next_back();
-        last.is_some_and(|(_, late)| own.offset < late.end && late.yields_to.contains(other))
+    fn yields(&self, address: RecordAddress, other: RecordAddress) -> bool {
+        let last = self.0.range((address.shard, 0)..=(address.shard, address.offset)).next_back();
+        last.is_some_and(|(_, late)| address.offset < late.end && late.yields_to.contains(other))
     }
 
     /// Returns whether one record is earlier than another, if their files decide that.

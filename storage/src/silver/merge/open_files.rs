@@ -172,7 +172,7 @@ impl Files {
 
     /// Returns the number of a file.
     pub fn number_of(&self, id: FileId) -> Option<u32> {
-        self.ids.iter().position(|own| *own == id).map(|number| number as u32)
+        self.ids.iter().position(|listed| *listed == id).map(|number| number as u32)
     }
 
     /// Returns the file IDs in creation order.

@@ -207,12 +207,12 @@ impl MergeSession {
         }
         unknown.sort_unstable_by_key(|key| u128::from_be_bytes(*key));
         let slots = &mut self.slots;
-        let found = |entry: Entry| {
+        let on_entry = |entry: Entry| {
             if let Some(slot) = slots.get_mut(&entry.key) {
                 *slot = KeyState::of(Some(entry));
             }
         };
-        self.index.lookup_named(&unknown, &names, found).await?;
+        self.index.lookup_named(&unknown, &names, on_entry).await?;
         Ok(numbers)
     }
 

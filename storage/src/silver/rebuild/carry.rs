@@ -281,7 +281,7 @@ async fn indexed_rows(
     keys.sort_unstable();
     keys.dedup();
     let mut rows = Vec::new();
-    let found = |entry: Entry| match entry.state {
+    let on_entry = |entry: Entry| match entry.state {
         State::Live { file: id, row } if id == file.id => {
             let record = u64::from(row).checked_sub(first).and_then(|at| records.get(at as usize));
             let record = record.map(|of| (of.version, of.commit, of.address));
@@ -289,7 +289,7 @@ async fn indexed_rows(
         }
         _ => {}
     };
-    index.lookup_named(&keys, &names, found).await?;
+    index.lookup_named(&keys, &names, on_entry).await?;
     rows.sort_unstable_by_key(|row: &Row| row.number);
     Ok((rows, names.ordinals()))
 }

@@ -66,12 +66,12 @@ pub async fn compare(
 ) -> Result<Comparison> {
     let mut out = Comparison::default();
     let columns = super::digest::compared_columns(live.context);
-    let ours = Digests::of(live.context, live.state, rebuilt.context, &columns, read).await?;
-    let theirs =
+    let live_digests = Digests::of(live.context, live.state, rebuilt.context, &columns, read).await?;
+    let rebuilt_digests =
         Digests::of(rebuilt.context, rebuilt.state, rebuilt.context, &columns, read).await?;
-    out.rows = ours.rows;
-    let mut a = ours.in_order().await?;
-    let mut b = theirs.in_order().await?;
+    out.rows = live_digests.rows;
+    let mut a = live_digests.in_order().await?;
+    let mut b = rebuilt_digests.in_order().await?;
     let mut distinct = 0u64;
     let mut pairs = Pairs::open(&mut a, &mut b).await?;
     while let Some((left, right)) = pairs.next().await? {
@@ -80,17 +80,17 @@ pub async fn compare(
             out.fault_of(row_fault(live, rebuilt, left, right)).await?;
         }
     }
-    let duplicates = ours.rows - distinct;
+    let duplicates = live_digests.rows - distinct;
     if duplicates > 0 {
         out.fault_count += duplicates - 1;
         out.fault(format!("{duplicates} live rows have duplicate keys; run `table verify` without `--from-bronze` \
          to list them"));
     }
-    let ours = live.state.live_rows;
-    let theirs = rebuilt.state.live_rows;
-    if ours != out.rows || ours != theirs {
+    let live_count = live.state.live_rows;
+    let rebuilt_count = rebuilt.state.live_rows;
+    if live_count != out.rows || live_count != rebuilt_count {
         out.fault(format!(
-            "live row counts differ: {ours} in the catalog, {} in the files and {theirs} \
+            "live row counts differ: {live_count} in the catalog, {} in the files and {rebuilt_count} \
              rebuilt from Bronze",
             out.rows
         ));
@@ -100,13 +100,13 @@ pub async fn compare(
 }
 
 async fn compare_index(live: Side<'_>, rebuilt: Side<'_>, out: &mut Comparison) -> Result<()> {
-    let ours =
+    let live_index =
         KeyIndex::open(&live.context.store, &live.state.index, &rebuilt.context.blocks).await?;
-    let theirs =
+    let rebuilt_index =
         KeyIndex::open(&rebuilt.context.store, &rebuilt.state.index, &rebuilt.context.blocks)
             .await?;
-    let mut a = Merged::open(ours.runs()).await?;
-    let mut b = Merged::open(theirs.runs()).await?;
+    let mut a = Merged::open(live_index.runs()).await?;
+    let mut b = Merged::open(rebuilt_index.runs()).await?;
     let mut pairs = Pairs::open(&mut a, &mut b).await?;
     while let Some((left, right)) = pairs.next().await? {
         let left = left.filter(|entry| !entry.is_removal());
@@ -171,9 +171,9 @@ async fn row_fault(
             }
         }
     };
-    let ours = read(live, left).await?;
-    let theirs = read(rebuilt, right).await?;
-    Ok(match (&ours, &theirs) {
+    let live_row = read(live, left).await?;
+    let rebuilt_row = read(rebuilt, right).await?;
+    Ok(match (&live_row, &rebuilt_row) {
         (Some(l), Some(r)) => {
             let compared = super::digest::compared_columns(live.context);
             let is_kept = kept_rows(live.context, l)?.contains(&true)
@@ -300,24 +300,24 @@ mod tests {
         (context, state)
     }
 
-    async fn found(change: impl Fn(&mut BucketState)) -> Comparison {
+    async fn compare_after(change: impl Fn(&mut BucketState)) -> Comparison {
         let c = context();
-        let mut ours = live(&c).await;
-        change(&mut ours);
+        let mut live_state = live(&c).await;
+        change(&mut live_state);
         let scratch = Scratch::new(&c.store, NodeId(1));
-        let (context, theirs) = rebuilt(&c, &scratch).await;
+        let (context, rebuilt_state) = rebuilt(&c, &scratch).await;
         let read = std::sync::atomic::AtomicU64::new(0);
         let on_read = |n| {
             read.fetch_add(n, std::sync::atomic::Ordering::Relaxed);
         };
         let out = compare(
-            Side { context: &c, state: &ours },
-            Side { context: &context, state: &theirs },
+            Side { context: &c, state: &live_state },
+            Side { context: &context, state: &rebuilt_state },
             &on_read,
         )
         .await
         .unwrap();
-        assert_eq!(read.into_inner(), out.rows + theirs.live_rows);
+        assert_eq!(read.into_inner(), out.rows + rebuilt_state.live_rows);
         assert!(scratch.clear().await.unwrap() > 0);
         assert_eq!(scratch.clear().await.unwrap(), 0);
         out
@@ -325,13 +325,13 @@ mod tests {
 
     #[tokio::test]
     async fn the_same_commits_give_the_same_bucket() {
-        let out = found(|_| {}).await;
+        let out = compare_after(|_| {}).await;
         assert_eq!(out, Comparison { rows: 29, keys: 31, ..Comparison::default() });
     }
 
     #[tokio::test]
     async fn lost_deletion_vector_is_reported_as_extra_rows() {
-        let out = found(|s| s.deletion_vectors.clear()).await;
+        let out = compare_after(|s| s.deletion_vectors.clear()).await;
         // Expect the deleted key, two duplicate keys and the wrong row count.
         assert!(
             out.faults
@@ -351,18 +351,18 @@ mod tests {
     #[tokio::test]
     async fn lost_file_reports_twenty_keys_and_counts_all() {
         let lose_one = |s: &mut BucketState| drop(s.files.remove(0));
-        let out = found(lose_one).await;
+        let out = compare_after(lose_one).await;
         assert!(
             out.fault_count > 1 && out.faults.iter().any(|f| f.ends_with("but not in the table")),
             "{out:?}"
         );
-        let out = found(|s| s.files.clear()).await;
+        let out = compare_after(|s| s.files.clear()).await;
         assert_eq!((out.fault_count, out.faults.len()), (30, 20), "29 rows and their count");
     }
 
     #[tokio::test]
     async fn lost_index_run_is_detected_when_rows_match() {
-        let out = found(|s| s.index.clear()).await;
+        let out = compare_after(|s| s.index.clear()).await;
         assert_eq!(out.fault_count, 31, "{:?}", out.faults);
         assert!(
             out.faults

@@ -62,14 +62,14 @@ pub(super) async fn differences_of(
     // versions become change rows even then.
     let has_versions = rebuilt.context.keeps_versions;
     if replaced.is_none() && !has_versions && live.state.live_rows == rebuilt.state.live_rows {
-        let [ours, theirs] = digests(&live, None, &rebuilt, scratch, Purpose::Sum).await?;
-        if ours.sum == theirs.sum {
+        let [live_digests, rebuilt_digests] = digests(&live, None, &rebuilt, scratch, Purpose::Sum).await?;
+        if live_digests.sum == rebuilt_digests.sum {
             return Ok(Default::default());
         }
     }
-    let [ours, theirs] = digests(&live, replaced, &rebuilt, scratch, Purpose::Pairs).await?;
-    let mut a = ours.in_order().await?;
-    let mut b = theirs.in_order().await?;
+    let [live_digests, rebuilt_digests] = digests(&live, replaced, &rebuilt, scratch, Purpose::Pairs).await?;
+    let mut a = live_digests.in_order().await?;
+    let mut b = rebuilt_digests.in_order().await?;
     let mut pairs = Pairs::open(&mut a, &mut b).await?;
     let mut differences = Differences::default();
     let mut changed = ChangedRows::default();
@@ -124,16 +124,16 @@ async fn digests(
             Digests::of_rows(&context, &state, None, &scratch, &columns, purpose, &|_| ()).await
         }
     });
-    let ours =
+    let live_digests =
         Digests::of_rows(live.context, live.state, replaced, scratch, &columns, purpose, &|_| ())
             .await?;
-    let Some(Ok(theirs)) = other.join_next().await else {
+    let Some(Ok(rebuilt_digests)) = other.join_next().await else {
         return Err(StorageError::corrupt(
             "a comparison",
             "the task that reads the new rows failed",
         ));
     };
-    Ok([ours, theirs?])
+    Ok([live_digests, rebuilt_digests?])
 }
 
 /// Returns the user-visible columns. A different origin or pack version is not a row change.

@@ -197,14 +197,14 @@ impl Digests {
     /// Returns roughly the first 20 pairs of rows with duplicate keys.
     #[boxed]
     pub async fn duplicates(&self) -> Result<Vec<(State, State)>> {
-        let mut found = self.duplicates.clone();
+        let mut duplicates = self.duplicates.clone();
         let mut merged = self.in_order().await?;
         let mut others = Vec::new();
-        while found.len() < MAX_DUPLICATES {
+        while duplicates.len() < MAX_DUPLICATES {
             let Some(newest) = merged.next_with(|e| others.push(e.state)).await? else { break };
-            found.extend(others.drain(..).map(|other| (other, newest.state)));
+            duplicates.extend(others.drain(..).map(|other| (other, newest.state)));
         }
-        Ok(found)
+        Ok(duplicates)
     }
 }
 

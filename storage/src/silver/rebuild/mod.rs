@@ -163,12 +163,12 @@ impl Rebuild {
             return Ok(());
         }
         loop {
-            let mut own = self.state.clone();
-            own.files.retain(|file| !self.borrowed.contains(&file.id));
-            let Some(plan) = compact::plan(&own).filter(|plan| plan.is_urgent()) else {
+            let mut unborrowed = self.state.clone();
+            unborrowed.files.retain(|file| !self.borrowed.contains(&file.id));
+            let Some(plan) = compact::plan(&unborrowed).filter(|plan| plan.is_urgent()) else {
                 return Ok(());
             };
-            let (delta, _) = compact::execute(self.context.clone(), &own, &plan).await?;
+            let (delta, _) = compact::execute(self.context.clone(), &unborrowed, &plan).await?;
             Box::pin(advance(&self.context, &mut self.state, &delta)).await?;
         }
     }
@@ -240,11 +240,11 @@ impl Scratch {
     /// Deletes all scratch objects and returns their count.
     #[boxed]
     pub async fn clear(&self) -> Result<u64> {
-        let deleted = self.whole.list(&self.root).map(|found| async move {
-            let found = found?;
-            self.whole.delete(found.location.as_ref()).await.map(|()| 1u64)
+        let deleted = self.whole.list(&self.root).map(|listed| async move {
+            let listed = listed?;
+            self.whole.delete(listed.location.as_ref()).await.map(|()| 1u64)
         });
-        deleted.buffer_unordered(DELETES).try_fold(0, |n, one| async move { Ok(n + one) }).await
+        deleted.buffer_unordered(DELETES).try_fold(0, |n, count| async move { Ok(n + count) }).await
     }
 }
 
@@ -259,20 +259,20 @@ mod tests {
     async fn a_rebuild_of_many_sessions_compacts_its_files() {
         let c = context();
         let mut many = Rebuild::new(c.clone());
-        let mut one = Rebuild::new(c.clone());
+        let mut single = Rebuild::new(c.clone());
         for n in 1..=70_u8 {
             let op = Op { key: n % 50, version: i64::from(n), content: n, delete: false };
             // These offsets all belong to one month.
             let seq = CommitSeq(u64::from(n));
             let rows = batch(&c, u64::from(n) * 21, &[op]);
-            Box::pin(one.apply(seq, vec![rows.clone()])).await.unwrap();
+            Box::pin(single.apply(seq, vec![rows.clone()])).await.unwrap();
             Box::pin(many.apply(seq, vec![rows])).await.unwrap();
             Box::pin(many.end_session()).await.unwrap();
         }
         let (many, _) = Box::pin(many.finish()).await.unwrap();
-        let (one, _) = Box::pin(one.finish()).await.unwrap();
+        let (single, _) = Box::pin(single.finish()).await.unwrap();
         assert_eq!(many.files.len(), 7);
-        assert_eq!(live(&c, &many).await, live(&c, &one).await);
+        assert_eq!(live(&c, &many).await, live(&c, &single).await);
         assert_eq!(verify::verify(&c, &c, &many).await.unwrap().faults, Vec::<String>::new());
     }
 }

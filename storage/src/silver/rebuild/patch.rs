@@ -30,11 +30,11 @@ impl Patch {
     pub async fn of(
         c: &SilverContext,
         live: &BucketState,
-        made: &BucketState,
+        rebuilt_state: &BucketState,
         mut keys: Vec<Key>,
     ) -> Result<Self> {
         let mut entries = Vec::new();
-        let index = KeyIndex::open(&c.store, &made.index, &c.blocks).await?;
+        let index = KeyIndex::open(&c.store, &rebuilt_state.index, &c.blocks).await?;
         scan_all(index.runs(), |entry| {
             entries.push(entry);
             Ok(())
@@ -46,8 +46,8 @@ impl Patch {
         keys.dedup();
         let mut replaced = DeadRows::new();
         let mut sources = Vec::new();
-        let mut live_rows = live.live_rows + made.live_rows;
-        let found = |old: Entry| {
+        let mut live_rows = live.live_rows + rebuilt_state.live_rows;
+        let on_entry = |old: Entry| {
             sources.push(old.address);
             if let State::Live { file, row } = old.state {
                 replaced.entry(file).or_default().insert(u64::from(row));
@@ -57,7 +57,7 @@ impl Patch {
                 entries.push(Entry::removal(old.key));
             }
         };
-        KeyIndex::open(&c.store, &live.index, &c.blocks).await?.lookup(&keys, found).await?;
+        KeyIndex::open(&c.store, &live.index, &c.blocks).await?.lookup(&keys, on_entry).await?;
         entries.sort_unstable_by_key(|entry| entry.key);
         Ok(Self { entries, replaced, sources, live_rows })
     }
@@ -67,10 +67,10 @@ impl Patch {
     pub async fn write_differences(
         &self,
         live: Side<'_>,
-        made: Side<'_>,
+        rebuilt: Side<'_>,
         scratch: &SilverContext,
     ) -> Result<(Differences, Vec<DataFile>)> {
-        differences_of(live, Some(&self.replaced), made, scratch, &mut |_, _| ()).await
+        differences_of(live, Some(&self.replaced), rebuilt, scratch, &mut |_, _| ()).await
     }
 
     /// Turns `made` into the files, deletion vectors and index runs to add to the live bucket.
@@ -80,7 +80,7 @@ impl Patch {
         self,
         c: &SilverContext,
         live: &BucketState,
-        made: &mut BucketState,
+        rebuilt: &mut BucketState,
     ) -> Result<Vec<FileId>> {
         let Self { entries, mut replaced, live_rows, .. } = self;
         let mut emptied = Vec::new();
@@ -92,15 +92,15 @@ impl Patch {
                 emptied.push(file.id);
             }
         }
-        made.deletion_vectors.extend(write_vectors(c, live, &[], replaced).await?);
-        let ordinals = Ordinals::of_runs(&live.index).union(Ordinals::of_runs(&made.index));
+        rebuilt.deletion_vectors.extend(write_vectors(c, live, &[], replaced).await?);
+        let ordinals = Ordinals::of_runs(&live.index).union(Ordinals::of_runs(&rebuilt.index));
         let mut delta = SilverDelta::default();
         // Merging older runs into it would race with the index's background job.
         add_partial_run(&c.index_target(), &live.index, entries, ordinals, &mut delta).await?;
-        for run in std::mem::replace(&mut made.index, delta.index_added) {
+        for run in std::mem::replace(&mut rebuilt.index, delta.index_added) {
             c.store.delete(&run.path).await?;
         }
-        made.live_rows = live_rows;
+        rebuilt.live_rows = live_rows;
         Ok(emptied)
     }
 }

@@ -56,8 +56,8 @@ impl Remains {
         remains.is_complete &= lost_rows == 0;
         // Files that were lost at different times can share a key.
         for file in returned {
-            let one = BucketState { files: vec![file], index: Vec::new(), ..live.clone() };
-            Box::pin(remains.adopt(c, one, retained)).await?;
+            let single_file = BucketState { files: vec![file], index: Vec::new(), ..live.clone() };
+            Box::pin(remains.adopt(c, single_file, retained)).await?;
         }
         Ok(remains)
     }
@@ -74,16 +74,16 @@ impl Remains {
         let is_row =
             |e: &Entry| matches!(e.state, State::Live { file, .. } if files.contains(&file));
         let mut rows = self.state.live_rows;
-        let mut choose = |own: Option<Entry>, back: Option<Entry>| {
-            let Some(back) = back else { return own };
-            let is_final = |own: &Entry| {
-                (own.is_expired() || has_expired(retained, own.address))
-                    && (own.version, own.commit) >= (back.version, back.commit)
+        let mut choose = |current: Option<Entry>, back: Option<Entry>| {
+            let Some(back) = back else { return current };
+            let is_final = |current: &Entry| {
+                (current.is_expired() || has_expired(retained, current.address))
+                    && (current.version, current.commit) >= (back.version, back.commit)
             };
-            if own.as_ref().is_some_and(is_final) {
-                return own;
+            if current.as_ref().is_some_and(is_final) {
+                return current;
             }
-            rows += u64::from(!own.as_ref().is_some_and(is_row));
+            rows += u64::from(!current.as_ref().is_some_and(is_row));
             Some(back)
         };
         self.combine(c, &returned, &mut choose).await?;
@@ -128,31 +128,31 @@ impl Remains {
     /// Adds a tombstone for each row of `made` that the bucket lacks. Without the tombstones of a lost
     /// index, retained records would bring back the rows that were deleted or have expired.
     #[boxed]
-    pub async fn bury_surplus(&mut self, c: &SilverContext, made: &BucketState) -> Result<()> {
+    pub async fn bury_surplus(&mut self, c: &SilverContext, rebuilt: &BucketState) -> Result<()> {
         let watermark = self.state.watermark;
         let is_live = |entry: &Entry| entry.state != State::Tombstone;
-        let mut choose = |own: Option<Entry>, other: Option<Entry>| {
+        let mut choose = |current: Option<Entry>, other: Option<Entry>| {
             let surplus = other.filter(is_live).map(|entry| entry.expire(watermark));
-            own.filter(is_live).or(surplus).or(own)
+            current.filter(is_live).or(surplus).or(current)
         };
-        self.combine(c, made, &mut choose).await
+        self.combine(c, rebuilt, &mut choose).await
     }
 
     /// Replaces the index with the entry that `choose` takes for each key of it or of `made`.
     async fn combine(
         &mut self,
         c: &SilverContext,
-        made: &BucketState,
+        rebuilt: &BucketState,
         choose: &mut (dyn FnMut(Option<Entry>, Option<Entry>) -> Option<Entry> + Send),
     ) -> Result<()> {
         let kept = KeyIndex::open(&c.store, &self.state.index, &c.blocks).await?;
-        let replayed = KeyIndex::open(&c.store, &made.index, &c.blocks).await?;
+        let replayed = KeyIndex::open(&c.store, &rebuilt.index, &c.blocks).await?;
         let mut a = Merged::open(kept.runs()).await?;
         let mut b = Merged::open(replayed.runs()).await?;
         let mut pairs = Pairs::open(&mut a, &mut b).await?;
-        let mut writer = layer_writer(c, &[self.state.index.as_slice(), &made.index].concat());
-        while let Some((own, other)) = pairs.next().await? {
-            if let Some(entry) = choose(own, other) {
+        let mut writer = layer_writer(c, &[self.state.index.as_slice(), &rebuilt.index].concat());
+        while let Some((current, other)) = pairs.next().await? {
+            if let Some(entry) = choose(current, other) {
                 writer.add(&entry).await?;
             }
         }

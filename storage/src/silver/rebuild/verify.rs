@@ -83,8 +83,8 @@ pub async fn verify(
         report.fault(format!("{unknown} live rows are not in the index"));
     }
     if report.rows > distinct {
-        for (one, other) in digests.duplicates().await? {
-            report.fault(duplicate(context, state, one, other).await?);
+        for (first, other) in digests.duplicates().await? {
+            report.fault(duplicate(context, state, first, other).await?);
         }
     }
     if report.rows != state.live_rows {
@@ -99,16 +99,16 @@ pub async fn verify(
 async fn duplicate(
     context: &SilverContext,
     state: &BucketState,
-    one: State,
+    first: State,
     other: State,
 ) -> Result<String> {
     let place = |s: State| match s {
         State::Live { file, row } => format!("row {row} of {file}"),
         State::Tombstone => "none".to_owned(),
     };
-    let row = row_at(context, state, one).await?;
+    let row = row_at(context, state, first).await?;
     let who = row.as_ref().map_or_else(|| "a key".to_owned(), name);
-    Ok(format!("{who} has two live rows, {} and {}", place(one), place(other)))
+    Ok(format!("{who} has two live rows, {} and {}", place(first), place(other)))
 }
 
 #[cfg(test)]
@@ -142,7 +142,7 @@ mod tests {
         state
     }
 
-    async fn found(change: impl Fn(&mut BucketState)) -> Report {
+    async fn verify_after(change: impl Fn(&mut BucketState)) -> Report {
         let c = context();
         let mut state = bucket(&c).await;
         change(&mut state);
@@ -151,13 +151,13 @@ mod tests {
 
     #[tokio::test]
     async fn consistent_bucket_passes() {
-        let report = found(|_| {}).await;
+        let report = verify_after(|_| {}).await;
         assert_eq!((report.rows, report.keys, report.faults), (30, 30, Vec::new()));
     }
 
     #[tokio::test]
     async fn duplicate_rows_are_reported_with_both_locations() {
-        let report = found(|s| s.deletion_vectors.clear()).await;
+        let report = verify_after(|s| s.deletion_vectors.clear()).await;
         assert_eq!(report.rows, 32);
         let reported = |what: &str| report.faults.iter().any(|f| f.contains(what));
         assert!(reported("key \"k1\" of scope \"scope\" has two live rows"), "{:?}", report.faults);
@@ -171,13 +171,13 @@ mod tests {
 
     #[tokio::test]
     async fn a_lost_file_and_a_lost_run_are_found() {
-        let report = found(|s| drop(s.files.remove(0))).await;
+        let report = verify_after(|s| drop(s.files.remove(0))).await;
         assert!(
             report.faults.iter().any(|f| f.ends_with("but the key has no live row")),
             "{:?}",
             report.faults
         );
-        let report = found(|s| s.index.clear()).await;
+        let report = verify_after(|s| s.index.clear()).await;
         assert_eq!(report.faults, ["30 live rows are not in the index"]);
     }
 }

@@ -229,5 +229,5 @@ async fn a_rebuild_carries_appended_rows_whose_records_have_expired() {
     rebuild.apply(seq, vec![retained_batch]).await.unwrap();
     let (state, _) = rebuild.finish().await.unwrap();
     let comparison = compare(table.side(), Side { context: &c, state: &state }, &|_| ()).await;
-    assert_eq!(comparison.map(|found| (found.rows, found.faults)).unwrap(), (200, Vec::new()));
+    assert_eq!(comparison.map(|report| (report.rows, report.faults)).unwrap(), (200, Vec::new()));
 }

@@ -56,8 +56,8 @@ fn division(commits: &Commits) -> Division {
 }
 
 async fn compare(c: SilverContext, sessions: Vec<(u32, Vec<Vec<Op>>)>) {
-    let mut one = BucketState { buckets: 1, ..BucketState::default() };
-    let mut many = one.clone();
+    let mut single = BucketState { buckets: 1, ..BucketState::default() };
+    let mut many = single.clone();
     let mut one_replayed = BTreeMap::new();
     let mut many_replayed = BTreeMap::new();
     let mut offset = 0;
@@ -69,13 +69,13 @@ async fn compare(c: SilverContext, sessions: Vec<(u32, Vec<Vec<Op>>)>) {
             commits.push((CommitSeq(seq), (!ops.is_empty()).then(|| batch(&c, offset, &ops))));
             offset += ops.len() as u64;
         }
-        let want = Box::pin(whole(&c, &one, commits.clone())).await;
+        let want = Box::pin(whole(&c, &single, commits.clone())).await;
         let got = match doublings {
             0 => Box::pin(whole(&c, &many, commits)).await,
             _ => Box::pin(split(&c, &many, commits, 1 << doublings)).await,
         };
         assert_eq!(got.outcomes, want.outcomes);
-        one.advance(&want).unwrap();
+        single.advance(&want).unwrap();
         many.advance(&got).unwrap();
         assert_eq!(
             BTreeSet::from_iter(replay(&c, &got, &mut many_replayed).await),

@@ -49,9 +49,9 @@ def deal(key: str, title: str, stage: str, age: int, **more: str) -> dict[str, A
 def part(reply: Reply, section: str) -> str:
     """Returns the words of a section of the page."""
     assert reply.status == 200, reply.text
-    found = re.search(rf'<section[^>]* id="{section}">(.*?)</section>', reply.text, re.S)
-    assert found, reply.text
-    return " ".join(html.unescape(re.sub("<[^>]*>", " ", found[1])).split())
+    match = re.search(rf'<section[^>]* id="{section}">(.*?)</section>', reply.text, re.S)
+    assert match, reply.text
+    return " ".join(html.unescape(re.sub("<[^>]*>", " ", match[1])).split())
 
 
 def written(day: date) -> str:
@@ -116,10 +116,10 @@ def test_a_search_hit_leads_to_the_team_and_to_similar_wins(seller: Company, vis
 
 def test_sales_sees_only_its_own_deals(seller: Company, ann: str) -> None:
     client = seller.site.http(ann)
-    own = client.get("/opportunity?id=O1")
-    assert "sam@aws.example" in part(own, "team")
-    assert "Rollout" in part(own, "similar") and "Migration" not in own.text
-    assert "masked" not in own.text
+    allowed = client.get("/opportunity?id=O1")
+    assert "sam@aws.example" in part(allowed, "team")
+    assert "Rollout" in part(allowed, "similar") and "Migration" not in allowed.text
+    assert "masked" not in allowed.text
     for other in ("O3", "O9", "O1' OR '1'='1".replace(" ", "+"), ""):
         assert client.get(f"/opportunity?id={other}").status == 404
     report = client.get("/reports/co-sell").text

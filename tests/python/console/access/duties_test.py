@@ -102,8 +102,8 @@ def test_a_comparison_applies_policies_and_shows_masks_as_hidden(shop: Shop) -> 
         "ALTER TABLE sale ENABLE ROW LEVEL SECURITY;"
         f"CREATE POLICY own ON sale {to} USING (seller = current_user)"
     )
-    found = shop.node.json("metric", "compare", "total", "--to=2026-02", token=token)
-    assert float(found["change"]) == -10 and "Alder" not in str(found)
+    comparison = shop.node.json("metric", "compare", "total", "--to=2026-02", token=token)
+    assert float(comparison["change"]) == -10 and "Alder" not in str(comparison)
     assert "requires COMPARE" in shop.says(token, "metric", "compare", "bonus", "--to=2026-02")
     client = shop.site.http(token)
     for link in ("/compare?metric=sales.total", "/metrics?metric=sales.total&by=buyer&pick=buyer"):
@@ -120,13 +120,13 @@ def test_a_trace_shows_only_the_records_of_granted_tables(shop: Shop) -> None:
     cell, why = ["explain", "cell", "metrics.sales", "total"], ["metric", "why", "total"]
     why += ["--since", shop.start]
     shop.change(f"GRANT SELECT, TRACE ON metrics.sales, sale {to}")
-    assert all("requires UNMASK, BYPASSRLS" in shop.says(token, *own) for own in (cell, why))
+    assert all("requires UNMASK, BYPASSRLS" in shop.says(token, *command) for command in (cell, why))
 
     shop.change(f"GRANT {IN_FULL} ON metrics.sales {to}")
-    found = shop.says(token, *cell)
-    assert "hidden from you: silver.sale" in found and "only-in-the-record" not in found
-    found = shop.says(token, *why, "--where", "buyer = 'Alder'")
-    assert float(json.loads(found)["change"]) == 700 and "silver.sale" not in found
+    output = shop.says(token, *cell)
+    assert "hidden from you: silver.sale" in output and "only-in-the-record" not in output
+    output = shop.says(token, *why, "--where", "buyer = 'Alder'")
+    assert float(json.loads(output)["change"]) == 700 and "silver.sale" not in output
     assert "subquery" in shop.says(token, *why, "--where", "buyer IN (SELECT buyer FROM sale)")
     assert "permission denied" in shop.says(token, "explain", "row", "sale", "1")
     assert "permission denied" in shop.says(token, "explain", "cell", "metrics.payroll", "bonus")
@@ -147,8 +147,8 @@ def test_a_viewer_closes_and_reads_only_granted_figures(shop: Shop) -> None:
     assert "bonus" in str(shop.cli("metric", "close", "2026-01"))
     assert "permission denied" in shop.says(token, "metric", "close", "2026-02", "--metric=bonus")
     for command in (["closed", "2026-01"], ["close", "2026-02"]):
-        found = shop.says(token, "metric", *command)
-        assert "sales.total" in found and "bonus" not in found
+        output = shop.says(token, "metric", *command)
+        assert "sales.total" in output and "bonus" not in output
     assert "or an engineer" in shop.says(token, "metric", "close", "2026-01", "--again")
 
 

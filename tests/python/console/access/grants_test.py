@@ -63,22 +63,22 @@ def company(site: Site) -> Company:
 
 
 def test_viewers_read_what_postgresql_lets_them_read(site: Site, database: Database) -> None:
-    company, (url, theirs) = Company(site, "compared"), database.create()
+    company, (url, postgres) = Company(site, "compared"), database.create()
 
     def create(table: str) -> None:
         columns, text = TABLES[table]
         company.load(table, text)
-        theirs.execute(f"CREATE TABLE silver.{table} ({columns})")
-        with theirs.cursor().copy(f"COPY silver.{table} FROM STDIN (FORMAT csv, HEADER)") as copy:
+        postgres.execute(f"CREATE TABLE silver.{table} ({columns})")
+        with postgres.cursor().copy(f"COPY silver.{table} FROM STDIN (FORMAT csv, HEADER)") as copy:
             copy.write(text)
 
-    theirs.execute("CREATE SCHEMA silver")
+    postgres.execute("CREATE SCHEMA silver")
     create("sale")
     create("territory")
-    with theirs, contextlib.ExitStack() as stack:
+    with postgres, contextlib.ExitStack() as stack:
         readers, seen = {}, set()
         for name in ("ann", "bob"):
-            theirs.execute(f'CREATE USER "{name}@x.example"')
+            postgres.execute(f'CREATE USER "{name}@x.example"')
             reference = psycopg.connect(url, user=f"{name}@x.example", autocommit=True)
             both = company.connect(company.viewer(name)), reference
             readers[name] = [stack.enter_context(connection) for connection in both]
@@ -87,14 +87,14 @@ def test_viewers_read_what_postgresql_lets_them_read(site: Site, database: Datab
                 create(step)
             else:
                 assert (
-                    company.owner.execute(step).statusmessage == theirs.execute(step).statusmessage
+                    company.owner.execute(step).statusmessage == postgres.execute(step).statusmessage
                 )
-            tables = {name for (name,) in theirs.execute("SELECT tablename FROM pg_tables")}
+            tables = {name for (name,) in postgres.execute("SELECT tablename FROM pg_tables")}
             queries = [q.format(sale="sale" if "sale" in tables else "sold") for q in QUERIES]
             for sql in queries + ["SELECT max(id) FROM silver.later"] * ("later" in tables):
-                for name, (ours, reference) in readers.items():
+                for name, (lakewright, reference) in readers.items():
                     expected = outcome(reference, sql, prepare=False)
-                    assert outcome(ours, sql, prepare=True) == expected, (step, name, sql)
+                    assert outcome(lakewright, sql, prepare=True) == expected, (step, name, sql)
                     seen.add(str(expected))
         assert len(seen) > 15
     assert outcome(company.owner, "SELECT count(*) FROM sold") == [(5,)]

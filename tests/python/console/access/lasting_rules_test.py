@@ -173,9 +173,9 @@ def test_a_materialized_view_stays_readable_while_its_input_is_rebuilt(office: O
         office.run(rebuild("desk"))
         assert office.read("SELECT x FROM last_desk") == [("b",)]
     office.run("ALTER TABLE staff ALTER desk SET MASK", rebuild("id::text"))
-    found = office.read("SELECT x FROM last_desk")
+    rows = office.read("SELECT x FROM last_desk")
     office.run("ALTER TABLE staff ALTER desk DROP MASK")
-    assert found in ("denied", [("2",)])
+    assert rows in ("denied", [("2",)])
 
 
 def test_a_replacement_needs_the_columns_of_a_block_list(office: Office) -> None:

@@ -52,8 +52,8 @@ def test_masks_follow_every_construct(company: Company) -> None:
             read = f"SELECT DISTINCT x FROM copy{at}"
             if "zanzibar" not in str(outcome(company.owner, read)):
                 wrong[sql] = created
-            elif (found := outcome(reader, read)) != [(None,)]:
-                wrong[sql] = found
+            elif (rows := outcome(reader, read)) != [(None,)]:
+                wrong[sql] = rows
     assert not wrong, str(wrong)
 
 

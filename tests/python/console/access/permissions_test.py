@@ -33,8 +33,8 @@ def tokens(site: Site) -> dict[str, str]:
 def services() -> dict[str, str]:
     """Returns the service of each call."""
     proto = (rust.ROOT / "proto/v1/admin.proto").read_text()
-    found = re.findall(r"^service (\w+) \{(.*?)^\}", proto, re.M | re.S)
-    return {call: name for name, body in found for call in re.findall(r"^ +rpc (\w+)", body, re.M)}
+    blocks = re.findall(r"^service (\w+) \{(.*?)^\}", proto, re.M | re.S)
+    return {call: name for name, body in blocks for call in re.findall(r"^ +rpc (\w+)", body, re.M)}
 
 
 def permits(role: str, need: str) -> bool:
@@ -72,8 +72,8 @@ def test_calls_enforce_their_permissions(site: Site, tokens: dict[str, str]) -> 
                 continue
             assert status(path, "none") == "UNAUTHENTICATED", call
             for role, token in tokens.items():
-                if ((found := status(path, token)) == "PERMISSION_DENIED") == permits(role, need):
-                    wrong[call, role] = found
+                if ((code := status(path, token)) == "PERMISSION_DENIED") == permits(role, need):
+                    wrong[call, role] = code
     assert not wrong, str(wrong)
 
 

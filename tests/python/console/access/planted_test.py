@@ -237,10 +237,10 @@ def test_an_old_snapshot_does_not_unmask_a_redefined_mart(planted: Planted) -> N
 def test_a_mart_can_have_its_own_policy(planted: Planted) -> None:
     planted.owner.execute("CREATE POLICY europe ON sums USING (region = 'eu')")
     planted.owner.execute("ALTER TABLE sums ENABLE ROW LEVEL SECURITY")
-    found = outcome(planted.reader, "SELECT s FROM sums")
+    rows = outcome(planted.reader, "SELECT s FROM sums")
     assert "row security" in outcome(planted.owner, "ALTER MATERIALIZED VIEW sums RENAME TO open")
     planted.owner.execute("ALTER TABLE sums DISABLE ROW LEVEL SECURITY")
-    assert found == [(10,)]
+    assert rows == [(10,)]
 
 
 def test_a_grant_of_a_view_opens_only_the_view(planted: Planted) -> None:
@@ -285,8 +285,8 @@ def test_no_page_or_download_shows_the_value(planted: Planted) -> None:
         assert "buyer_email" in reply.text and not shows(reply.text)
     book = zipfile.ZipFile(io.BytesIO(client.post("/sql/csv", {"q": sql, "format": "xlsx"}).body))
     assert not shows(book.read("xl/sharedStrings.xml"))
-    found = client.get("/find?" + urllib.parse.urlencode({"q": f"{SECRET}1", "in": "records"}))
-    assert "silver.person" not in found.text
+    search_page = client.get("/find?" + urllib.parse.urlencode({"q": f"{SECRET}1", "in": "records"}))
+    assert "silver.person" not in search_page.text
 
 
 def test_files_need_their_own_grant(planted: Planted) -> None:
@@ -304,7 +304,7 @@ def test_files_need_their_own_grant(planted: Planted) -> None:
 
 def test_no_file_or_message_leaves_on_a_viewers_request(planted: Planted) -> None:
     node, folder = planted.node, planted.directory
-    own, out = f"https://{node.addresses()['admin']}", folder / "out"
+    admin_url, out = f"https://{node.addresses()['admin']}", folder / "out"
     files = json.dumps({"url": str(folder / "person")})
     for command in (
         ["table", "publish"],
@@ -314,9 +314,9 @@ def test_no_file_or_message_leaves_on_a_viewers_request(planted: Planted) -> Non
         ["connector", "create", "--name=mine", "--kind=files", f"--config={files}"],
         ["connector", "create", "--name=mine", "--kind=singer", "--config={}"],
         ["pack", "infer", "--connector=person"],
-        ["sink", "create", "mine", "--index=people", "--kind=opensearch", f"--url={own}"],
-        ["webhook", "create", "mine", own],
-        ["webhook", "create", "mine", own, "--format=openlineage"],
+        ["sink", "create", "mine", "--index=people", "--kind=opensearch", f"--url={admin_url}"],
+        ["webhook", "create", "mine", admin_url],
+        ["webhook", "create", "mine", admin_url, "--format=openlineage"],
         ["run", "list"],
         ["cluster", "token"],
     ):

@@ -84,8 +84,8 @@ class Seller(Company):
         self.packs: list[str] = []
 
     def add_opportunities(self) -> None:
-        own = opportunity(1, "Sales@x.example", "Alder", 2000)
-        self.ingest("opportunity", own, opportunity(2, "bo@x.example", "Birchwood", 70000))
+        assigned = opportunity(1, "Sales@x.example", "Alder", 2000)
+        self.ingest("opportunity", assigned, opportunity(2, "bo@x.example", "Birchwood", 70000))
 
     def add_pack(self, pack: str) -> None:
         self.cli("pack", "load", pack, "--pin")
@@ -237,10 +237,10 @@ def test_a_day(seller: Seller, visit: Visit, preset: str) -> None:
         assert not (preset == "finance" and table["table"].startswith("gold.") and table["masked"])
     # All metrics share one template, and the list above has planned each of them.
     for link, reply in crawl(seller.site.http(token), alike="metrics").items():
-        found = re.findall(
+        leaks = re.findall(
             f"{HIDDEN[preset]}|Birchwood|bo@x|Elmhurst|permission denied.*", reply.text
         )
-        assert (reply.status, found) == (200, []), link
+        assert (reply.status, leaks) == (200, []), link
 
 
 def test_a_report_names_the_grant_that_a_reader_of_the_mart_lacks(founded: Seller) -> None:
@@ -312,7 +312,7 @@ def test_the_recipe_of_the_manual_and_later_changes(site: Site) -> None:
         seller.cli(*shlex.split(command))
     assert seller.reads(seller.token_of("ann@acme.example"), PIPELINE) in ([(None,)], [(0,)])
     assert "loses rows" in str(seller.cli("access", "preset", "sales", "--user=sales@x.example"))
-    assert [seller.reads(own, PIPELINE) for own in (earlier, rep)] == [[(72000,)], [(2000,)]]
+    assert [seller.reads(reader, PIPELINE) for reader in (earlier, rep)] == [[(72000,)], [(2000,)]]
 
     observer = seller.token_of("kim@agency.example")
     seller.cli("sql", "REVOKE ALL ON metrics.opportunities FROM observer")

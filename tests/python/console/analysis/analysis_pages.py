@@ -15,7 +15,7 @@ def ok(reply: Reply) -> str:
 def find(pattern: str, page: str) -> list[str]:
     """Returns the text of each match, without tags."""
     matches = re.findall(pattern, page, re.DOTALL)
-    return [html.unescape(re.sub("<[^>]*>", "", found)) for found in matches]
+    return [html.unescape(re.sub("<[^>]*>", "", markup)) for markup in matches]
 
 
 def markup_rows(page: str) -> list[str]:

@@ -188,8 +188,8 @@ def test_the_download_has_the_rows_that_the_page_omits(client: Client) -> None:
     page = run(client, sql)
     assert "First 1,000 rows" in page and len(rows(page)) == 1000
     for kind, first, text in [("", "\ufeffn", "'=a,\"b"), ("exact", "n", '=a,"b')]:
-        found = csv.reader(io.StringIO(ok(client.post("/sql/csv", {"q": sql, "format": kind}))))
-        assert list(found) == [[first, "t"], *([str(n), text] for n in range(1, 20001))]
+        records = csv.reader(io.StringIO(ok(client.post("/sql/csv", {"q": sql, "format": kind}))))
+        assert list(records) == [[first, "t"], *([str(n), text] for n in range(1, 20001))]
     assert ok(client.post("/sql/csv", {"q": "SELECT id FROM sales WHERE id < 0"})) == "\ufeffid\n"
     assert client.post("/sql/csv", {"q": "SELECT 1 / (id - id) FROM sales"}).status == 400
 

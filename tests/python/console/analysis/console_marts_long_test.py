@@ -114,7 +114,7 @@ def test_results_are_accessible(visit: Visit, token: str, theme: str) -> None:
     page.locator(".cells button").first.click()
     page.locator("dialog #trace").wait_for()
     findings["trace"] = axe(page)
-    assert {name: found for name, found in findings.items() if found} == {}
+    assert {name: violations for name, violations in findings.items() if violations} == {}
 
 
 def test_a_run_can_be_cancelled_or_replaced(visit: Visit, token: str) -> None:

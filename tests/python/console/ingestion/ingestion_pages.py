@@ -32,8 +32,8 @@ def words(reply: Reply) -> str:
 
 
 def links(reply: Reply, prefix: str) -> list[str]:
-    found = re.findall(f'(?:href|action)="({re.escape(prefix)}[^"]*)"', reply.text)
-    return list(dict.fromkeys(map(html.unescape, found)))
+    targets = re.findall(f'(?:href|action)="({re.escape(prefix)}[^"]*)"', reply.text)
+    return list(dict.fromkeys(map(html.unescape, targets)))
 
 
 def settled(client: Client, reply: Reply) -> Reply:

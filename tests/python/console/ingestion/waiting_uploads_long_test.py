@@ -42,19 +42,19 @@ def test_each_step_works_through_any_node(tmp_path: Path) -> None:
         notes = "".join(f"{n},{'x' * 999}\n" for n in range(20_000))
         page = upload(front, {**DEALS, "notes.csv": "id,note\n" + notes})
         assert "silver.notes New table 20,000 records" in words(page)
-        each = [browser(node, token) for node in cluster.nodes]
-        assert [links(own.get("/load"), "/load/") for own in each] == [[page.path]] * 3
+        browsers = [browser(node, token) for node in cluster.nodes]
+        assert [links(session.get("/load"), "/load/") for session in browsers] == [[page.path]] * 3
 
         with ThreadPoolExecutor(3) as pool:
-            results = list(pool.map(lambda own: submit(own, page, "load"), each))
-        assert all("Read 2 Inserted 2" in words(own) for own in results)
+            results = list(pool.map(lambda session: submit(session, page, "load"), browsers))
+        assert all("Read 2 Inserted 2" in words(reply) for reply in results)
         assert len(links(front.get("/runs?connector=deals"), "/runs/")) == 1
         totals = "SELECT count(*), sum(length(note)) FROM notes"
         assert cluster.front.sql(totals, token) == [(20_000, 20_000 * 999)]
 
-        page = upload(each[0], {"other.csv": "id\n1\n"})
-        submit(each[1], page, "discard")
-        assert [own.get(page.path).status for own in each] == [404] * 3
+        page = upload(browsers[0], {"other.csv": "id\n1\n"})
+        submit(browsers[1], page, "discard")
+        assert [session.get(page.path).status for session in browsers] == [404] * 3
 
 
 def test_an_upload_outlasts_a_restart_until_it_expires(node: Server) -> None:
@@ -93,9 +93,9 @@ def test_files_that_are_being_received_count_until_the_browser_leaves(node: Serv
     cookie = client.session()
     with ExitStack() as sending:
         for _ in range(2):
-            own = http.client.HTTPConnection(node.addresses()["console"])
+            connection = http.client.HTTPConnection(node.addresses()["console"])
             headers = {"Cookie": f"{cookie.name}={cookie.value}", "Origin": client.url, **FORM}
-            sending.enter_context(closing(own)).request(
+            sending.enter_context(closing(connection)).request(
                 "POST", "/load", b"--edge\r\n", {**headers, "Content-Length": str(1 << 30)}
             )
         wait_until("both are admitted and renewed", lambda: len(stored(node, "state-1")) == 2)
@@ -118,10 +118,10 @@ def test_an_erasure_discards_the_uploads_that_show_the_person(node: Server) -> N
     unrelated = upload(client, DEALS)
 
     node.cli("erase", "run", "--yes", "--subject", address)
-    assert [client.get(own.path).status for own in (loaded, packed, late)] == [404] * 3
+    assert [client.get(entry.path).status for entry in (loaded, packed, late)] == [404] * 3
     assert not [path for path in stored(node) if address.encode() in path.read_bytes()]
     certificate = node.json("erase", "certificate", "1")["certificate"]
-    exceptions = {own["kind"]: own for own in certificate["exceptions"]}
+    exceptions = {entry["kind"]: entry for entry in certificate["exceptions"]}
     assert exceptions["uploads"]["files"] == 1 and "mentions" not in exceptions
-    assert "uploads" in [own["place"] for own in certificate["not_checked"]]
+    assert "uploads" in [entry["place"] for entry in certificate["not_checked"]]
     assert "Inserted 2" in words(submit(client, unrelated, "load"))

@@ -64,22 +64,22 @@ def parse(text: str) -> list[Definition]:
         if line.startswith("//"):
             comment += line[2:]
             continue
-        if found := re.fullmatch(r"(service|message|enum) (\w+) \{\}?", line):
-            definitions.append(Definition(found[1], found[2], comment))
+        if match := re.fullmatch(r"(service|message|enum) (\w+) \{\}?", line):
+            definitions.append(Definition(match[1], match[2], comment))
             if line.endswith("{"):
                 unclosed.append(definitions[-1])
-        elif found := re.fullmatch(CALL, line):
-            name, *types, is_read = found.groups()
+        elif match := re.fullmatch(CALL, line):
+            name, *types, is_read = match.groups()
             comment += " Read-only." if is_read else ""
             unclosed[-1].members.append(Member(name, list(map(link_types, types)), comment))
-        elif found := re.fullmatch(r"(.+) (\w+) = \d+;", line):
-            unclosed[-1].members.append(Member(found[2], [link_types(found[1]) + oneof], comment))
-        elif found := re.fullmatch(r"(\w+) = \d+;", line):
-            unclosed[-1].members.append(Member(found[1], [], comment))
-        elif found := re.fullmatch(r"oneof (\w+) \{", line):
-            oneof = f", oneof `{found[1]}`"
+        elif match := re.fullmatch(r"(.+) (\w+) = \d+;", line):
+            unclosed[-1].members.append(Member(match[2], [link_types(match[1]) + oneof], comment))
+        elif match := re.fullmatch(r"(\w+) = \d+;", line):
+            unclosed[-1].members.append(Member(match[1], [], comment))
+        elif match := re.fullmatch(r"oneof (\w+) \{", line):
+            oneof = f", oneof `{match[1]}`"
             if comment:
-                unclosed[-1].comment += f" `{found[1]}`:{comment}"
+                unclosed[-1].comment += f" `{match[1]}`:{comment}"
         elif line == "}" and oneof:
             oneof = ""
         elif line == "}":

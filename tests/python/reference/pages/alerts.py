@@ -38,12 +38,12 @@ def kinds(source: str) -> set[str]:
 def render() -> Iterator[str]:
     described = descriptions.load(FILE)
     paths = rust.files("actors", "flight/src", "node", "storage")
-    found = {kind for path in paths for kind in kinds(rust.source(path))}
-    found |= {
+    raised = {kind for path in paths for kind in kinds(rust.source(path))}
+    raised |= {
         kind for path in paths for kind in re.findall(CONSTANT, (rust.ROOT / path).read_text())
     }
     listed = [kind for section in described["sections"].values() for kind in section]
-    descriptions.require_match(FILE, found - set(described["not_kinds"]), listed)
+    descriptions.require_match(FILE, raised - set(described["not_kinds"]), listed)
     (selectable,) = rust.capture(SELECTABLE, r'const KINDS: &str = "([^"]+)"')
     descriptions.require_match(SELECTABLE, set(listed), re.findall(r"\w+", selectable))
     yield INTRO

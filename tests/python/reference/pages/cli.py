@@ -44,9 +44,9 @@ def sentence(text: str) -> str:
 def describe_option(text: str) -> str:
     notes = []
     for key, label in ANNOTATIONS.items():
-        if found := re.search(rf"\[{key}: (.*?)=?\]$", text, re.M):
-            text = text.replace(found[0], "")
-            notes += [f"{label}: {code(*found[1].split(', '))}"] if found[1].strip('"') else []
+        if match := re.search(rf"\[{key}: (.*?)=?\]$", text, re.M):
+            text = text.replace(match[0], "")
+            notes += [f"{label}: {code(*match[1].split(', '))}"] if match[1].strip('"') else []
     about, _, listed = text.partition("Possible values:")
     values = [code(name) + rest for name, rest in re.findall(r"^ +- ([^:\s]+)(.*)", listed, re.M)]
     return " ".join(sentence(part) for part in (about, *values, *notes) if part.strip())

@@ -45,7 +45,7 @@ def lookup(path: str, reference: str) -> float:
 
 
 def expand(path: str, template: str) -> str:
-    return re.sub(PLACEHOLDER, lambda found: quantity(lookup(path, found[1]), found[2]), template)
+    return re.sub(PLACEHOLDER, lambda match: quantity(lookup(path, match[1]), match[2]), template)
 
 
 def option_ranges() -> Iterator[list[str]]:

@@ -66,8 +66,8 @@ def render() -> Iterator[str]:
     for attributes, name, body in re.findall(DECLARATION, source, re.M | re.S):
         if converted := re.search(r'from = "(\w+)"', attributes):
             aliases[name] = converted[1]
-        elif found := list(keys(attributes, body)):
-            declared[name] = found
+        elif struct_keys := list(keys(attributes, body)):
+            declared[name] = struct_keys
     # The node writes these types to files that users neither see nor edit.
     del (
         declared["KeyRepair"],
@@ -106,7 +106,7 @@ def metric_keys() -> dict[str, list[str]]:
 def report_keys() -> dict[str, list[str]]:
     types = re.findall(DECLARATION, rust.source("storage/metrics/src/report/mod.rs"), re.M | re.S)
     declared = {name: [key.name for key in keys(attrs, body)] for attrs, name, body in types}
-    return {name: found for name, found in declared.items() if found}
+    return {name: struct_keys for name, struct_keys in declared.items() if struct_keys}
 
 
 def typed_sections(file: str, declared: dict[str, list[str]]) -> Iterator[str]:

@@ -22,7 +22,7 @@ def permissions() -> dict[str, set[str]]:
 
 def render() -> Iterator[str]:
     (across,) = rust.capture(SOURCE, r"fn allowed_across_tenants.*?matches!\((.*?)\)")
-    columns = {code(role): own for role, own in permissions().items()}
+    columns = {code(role): granted for role, granted in permissions().items()}
     columns["System administrator"] = set(re.findall(r"A::(\w+)", across))
     actions = re.findall(r"^    /// (.*)\n    (\w+),$", (rust.ROOT / ACTIONS).read_text(), re.M)
     assert {name for _, name in actions} == set().union(*columns.values())
@@ -30,7 +30,7 @@ def render() -> Iterator[str]:
     yield table(
         ("Permission", "Allows", *columns),
         (
-            (code(name), text, *("yes" if name in own else "" for own in columns.values()))
+            (code(name), text, *("yes" if name in granted else "" for granted in columns.values()))
             for text, name in actions
         ),
     )

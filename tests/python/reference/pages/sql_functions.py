@@ -71,7 +71,7 @@ def datafusion_row(syntax: str, names: list[str]) -> tuple[str, str]:
 def render() -> Iterator[str]:
     described, functions = descriptions.load(FILE), registered()
     sections = described["sections"]
-    own = {function_name(c) for rows in sections.values() for row in rows for c in row.split("; ")}
+    listed = {function_name(c) for rows in sections.values() for row in rows for c in row.split("; ")}
     overrides = {
         name: f"{names.split(', ')[0]}({arguments})"
         for names, arguments in described["overrides"].items()
@@ -81,7 +81,7 @@ def render() -> Iterator[str]:
     descriptions.require_match(
         FILE,
         [*(name for name, _, _ in functions), *unregistered(), *json_names()],
-        [*own, *overrides, *documented, *described["internal"]],
+        [*listed, *overrides, *documented, *described["internal"]],
     )
 
     yield INTRO

@@ -241,13 +241,13 @@ impl<'a> Decoder<'a> {
 
     fn check_header(&self, data: &[u8]) -> Result<()> {
         self.check_width(self.fields.len())?;
-        let mut found = Vec::new();
+        let mut header_bytes = Vec::new();
         for (field, Column { name, .. }) in self.fields.iter().zip(self.columns) {
-            self.format.unescape(&data[field.range.clone()], &mut found);
-            if found != name.as_bytes() {
-                let found = String::from_utf8_lossy(&found);
+            self.format.unescape(&data[field.range.clone()], &mut header_bytes);
+            if header_bytes != name.as_bytes() {
+                let header_name = String::from_utf8_lossy(&header_bytes);
                 return Err(
-                    self.malformed(&format!("the header has {found:?} instead of {name:?}"))
+                    self.malformed(&format!("the header has {header_name:?} instead of {name:?}"))
                 );
             }
         }

@@ -11,13 +11,13 @@ use crate::state::view::{Read, View};
 /// Returns all child tables of a tenant.
 pub(crate) fn child_tables(catalog: &impl Read, tenant: TenantId) -> Result<Vec<Table>> {
     let all = catalog.scan::<Tables>(&(tenant, Layer::Silver))?.into_iter();
-    Ok(all.map(|(_, own)| own).filter(|own| own.buckets > 0 && own.parent.is_some()).collect())
+    Ok(all.map(|(_, table)| table).filter(|table| table.buckets > 0 && table.parent.is_some()).collect())
 }
 
 /// Returns the child tables of a table.
 pub(crate) fn children_of(catalog: &impl Read, parent: &Table) -> Result<Vec<Table>> {
     let mut all = child_tables(catalog, parent.tenant_id)?;
-    all.retain(|own| own.is_child_of(parent));
+    all.retain(|table| table.is_child_of(parent));
     Ok(all)
 }
 
@@ -39,7 +39,7 @@ pub(crate) fn is_swapped_by(
     let specs = &revision.tables;
     Ok(changes_records
         && (specs.is_empty() || specs.iter().any(|spec| spec.name == child.name))
-        && transaction_on(catalog, child)?.is_none_or(|own| own.revision.is_none())
+        && transaction_on(catalog, child)?.is_none_or(|open| open.revision.is_none())
         && all_support(catalog, Feature::ChildSwaps)?)
 }
 
@@ -65,13 +65,13 @@ impl View<'_> {
 
     /// Returns the child tables whose rebuilds the current revision of a table swaps in.
     pub fn revised_children(&self, parent: &Table) -> Result<Vec<Table>> {
-        let mut found = Vec::new();
-        let Some(open) = transaction_on(self, parent)? else { return Ok(found) };
+        let mut children = Vec::new();
+        let Some(open) = transaction_on(self, parent)? else { return Ok(children) };
         for child in children_of(self, parent)? {
             if child.pending_rebuild.is_some() && is_swapped_by(self, &child, &open)? {
-                found.push(child);
+                children.push(child);
             }
         }
-        Ok(found)
+        Ok(children)
     }
 }

@@ -13,8 +13,8 @@ use crate::state::view::{Read, View};
 
 /// Returns a table's damaged objects.
 pub(crate) fn damage_to(catalog: &impl Read, table: &Table) -> Result<Vec<Damage>> {
-    let found = catalog.scan::<Damages>(&(table.tenant_id, table.id))?;
-    Ok(found.into_iter().map(|(_, damage)| damage).collect())
+    let entries = catalog.scan::<Damages>(&(table.tenant_id, table.id))?;
+    Ok(entries.into_iter().map(|(_, damage)| damage).collect())
 }
 
 /// Returns when the pending repair of a Silver table was requested.
@@ -30,8 +30,8 @@ pub fn publication_of(
     path: &str,
 ) -> Result<Option<Publication>> {
     let directory = path.rsplitn(3, '/').nth(2);
-    let mut all = catalog.scan::<Publications>(&tenant)?.into_iter().map(|(_, found)| found);
-    Ok(all.find(|found| Some(found.directory.as_str()) == directory))
+    let mut all = catalog.scan::<Publications>(&tenant)?.into_iter().map(|(_, publication)| publication);
+    Ok(all.find(|publication| Some(publication.directory.as_str()) == directory))
 }
 
 /// Returns the records in a tenant's lost Bronze files.
@@ -94,8 +94,8 @@ impl View<'_> {
     /// Returns the error for the readers of a table that can have two rows for a key once a lost
     /// file is back.
     pub fn unindexed_loss(&self, table: &Table) -> Result<Option<Error>> {
-        let found = self.damage_to(table)?.into_iter().find(|damage| damage.is_unindexed);
-        Ok(found.map(|damage| Error::new(ErrorCode::DataLoss, damage.describe())))
+        let unindexed = self.damage_to(table)?.into_iter().find(|damage| damage.is_unindexed);
+        Ok(unindexed.map(|damage| Error::new(ErrorCode::DataLoss, damage.describe())))
     }
 
     /// Returns the damage that affects a tenant: its own, and that of the shared archive.
@@ -147,7 +147,7 @@ impl View<'_> {
     pub fn surviving_run(&self, tenant: TenantId, id: RunId) -> Result<Option<Run>> {
         match self.run(tenant, id) {
             Err(e) if e.is_lost() => Ok(None),
-            found => found,
+            outcome => outcome,
         }
     }
 
@@ -166,8 +166,8 @@ impl View<'_> {
         }
         // Returns the first offset of a record's commit. Reads reach a lost file only as an error.
         let trace = |offset: u64| -> Result<Option<u64>> {
-            let found = self.previous::<Offsets>(&shard.id, &(shard.id, offset))?;
-            let Some(((_, first), seq)) = found else { return Ok(None) };
+            let entry = self.previous::<Offsets>(&shard.id, &(shard.id, offset))?;
+            let Some(((_, first), seq)) = entry else { return Ok(None) };
             let commit = self.bronze_commit(seq)?;
             self.run(shard.tenant_id, commit.run)?;
             self.operation_run(shard.tenant_id, commit.run)?;
@@ -196,7 +196,7 @@ impl View<'_> {
         let lost = lost_records(self, table.tenant_id)?.without(withdrawn);
         let mut offsets = HashMap::new();
         for shard in shards_of(self, table)? {
-            let last = lost.shards().get(&shard.id).and_then(|own| own.ranges().last());
+            let last = lost.shards().get(&shard.id).and_then(|offsets| offsets.ranges().last());
             let first =
                 self.first_traceable_since(&shard, operation)?.max(last.map_or(0, |of| of.end));
             if first > self.first_retained(shard.id)?

@@ -85,12 +85,12 @@ impl View<'_> {
         }
         // The days that have the files of each day. The first of them may have expired.
         let mut shared = BTreeMap::<u32, Vec<u32>>::new();
-        let mut own = BTreeSet::new();
+        let mut build_days = BTreeSet::new();
         for (_, build) in self.scan::<GoldBuilds>(&table.id)? {
-            own.insert(build.date);
+            build_days.insert(build.date);
             let Some(kept) = build.kept() else { continue };
             if (kept.from..kept.until.unwrap_or(u64::MAX)).contains(&version) {
-                let first = own.get(&kept.day).copied();
+                let first = build_days.get(&kept.day).copied();
                 shared.entry(kept.day).or_insert_with(|| Vec::from_iter(first)).push(build.date);
             }
         }

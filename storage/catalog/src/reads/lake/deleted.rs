@@ -75,8 +75,8 @@ impl View<'_> {
 
     /// Returns the deleted tables that a tenant can bring back, last deleted first.
     pub fn deleted_tables(&self, tenant: TenantId) -> Result<Vec<DeletedTable>> {
-        let found = self.scan::<DeletedTables>(&tenant)?;
-        let mut all = Vec::from_iter(found.into_iter().map(|(_, deleted)| deleted));
+        let entries = self.scan::<DeletedTables>(&tenant)?;
+        let mut all = Vec::from_iter(entries.into_iter().map(|(_, deleted)| deleted));
         all.sort_by_key(|deleted| std::cmp::Reverse(deleted.deleted_at));
         Ok(all)
     }

@@ -15,13 +15,13 @@ pub(crate) fn records_of(
     connector: ConnectorId,
 ) -> Result<RecordSet> {
     let mut records = RecordSet::default();
-    let Some(own) = catalog.get::<Connectors>(&(table.tenant_id, connector))? else {
+    let Some(source) = catalog.get::<Connectors>(&(table.tenant_id, connector))? else {
         return Ok(records);
     };
-    let is_upload = |c: &Connector| c.kind == own.kind && c.config_json.contains("\"upload:");
+    let is_upload = |c: &Connector| c.kind == source.kind && c.config_json.contains("\"upload:");
     let is_own = |other: Connector| {
-        let is_same = other.key_scope() == own.key_scope() || is_upload(&other) && is_upload(&own);
-        other.id == own.id || is_same && matches!(other.status, ConnectorStatus::Deleted { .. })
+        let is_same = other.key_scope() == source.key_scope() || is_upload(&other) && is_upload(&source);
+        other.id == source.id || is_same && matches!(other.status, ConnectorStatus::Deleted { .. })
     };
     for shard in shards_of(catalog, table)? {
         if catalog.get::<Connectors>(&(table.tenant_id, shard.connector_id))?.is_some_and(is_own) {
@@ -53,8 +53,8 @@ impl BronzeSource {
     pub(crate) fn overlaps(&self, other: &OffsetSet) -> bool {
         match self {
             Self::Read { first_offset, count, .. } => {
-                let own = OffsetSet::from(*first_offset..first_offset + count);
-                own.without(other) != own
+                let offsets = OffsetSet::from(*first_offset..first_offset + count);
+                offsets.without(other) != offsets
             }
             Self::Replay { offsets } => offsets.iter().any(|at| other.contains(*at)),
         }
@@ -126,8 +126,8 @@ impl View<'_> {
     pub fn all_operations(&self, table: TableId) -> impl Iterator<Item = Result<Operation>> + '_ {
         let mut last = Some(u64::MAX);
         std::iter::from_fn(move || {
-            let found = self.previous::<Operations>(&table, &(table, last.take()?)).transpose()?;
-            Some(found.map(|((_, number), operation)| {
+            let previous = self.previous::<Operations>(&table, &(table, last.take()?)).transpose()?;
+            Some(previous.map(|((_, number), operation)| {
                 last = number.checked_sub(1);
                 operation
             }))
@@ -137,9 +137,9 @@ impl View<'_> {
     /// Returns a shard's last `limit` deliveries, newest first.
     pub fn deliveries(&self, shard: &Shard, limit: usize) -> Result<Vec<Delivery>> {
         let first = shard.next_delivery.saturating_sub(limit as u64);
-        let found =
+        let entries =
             self.between::<Deliveries>(&(shard.id, first), &(shard.id, u64::MAX), usize::MAX)?;
-        Ok(found.into_iter().rev().take(limit).map(|(_, delivery)| delivery).collect())
+        Ok(entries.into_iter().rev().take(limit).map(|(_, delivery)| delivery).collect())
     }
 
     /// Returns the ledger's deliveries to a table, oldest first.
@@ -160,10 +160,10 @@ impl View<'_> {
 
     /// Returns a table's record with the columns that a later revision replaced, if any did.
     pub fn table_at(&self, table: &Table, at: u64) -> Result<Table> {
-        let mut found = table.clone();
+        let mut earlier = table.clone();
         let mut last = u64::MAX;
         if at >= table.version {
-            return Ok(found);
+            return Ok(earlier);
         }
         while let Some((key, event)) = self.previous::<TableEvents>(&table.id, &(table.id, last))? {
             match event {
@@ -172,11 +172,11 @@ impl View<'_> {
                 {
                     break;
                 }
-                TableEvent::Altered { schema_ipc, .. } => found.schema_ipc = schema_ipc,
+                TableEvent::Altered { schema_ipc, .. } => earlier.schema_ipc = schema_ipc,
                 _ => {}
             }
             last = key.1 - 1;
         }
-        Ok(found)
+        Ok(earlier)
     }
 }

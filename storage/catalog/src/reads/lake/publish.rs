@@ -104,7 +104,7 @@ impl View<'_> {
         let (Some(table), Some(_)) = (table, self.get::<Tenants>(&name.tenant_id)?) else {
             return Ok(None);
         };
-        Ok(self.published_names(&table)?.into_iter().find(|found| found.name == *name))
+        Ok(self.published_names(&table)?.into_iter().find(|publication| publication.name == *name))
     }
 
     /// Returns the publications that can name a table's files.

@@ -56,11 +56,11 @@ pub fn source_scope(feeds: &[Feed]) -> Option<String> {
 
 fn feeds(catalog: &impl Read, tenant: TenantId, stream: &str) -> Result<Vec<Feed>> {
     let mut feeds = Vec::new();
-    for ((_, connector, own, _), id) in catalog.scan::<SourceShards>(&tenant)? {
-        if own == stream {
+    for ((_, connector, shard_stream, _), id) in catalog.scan::<SourceShards>(&tenant)? {
+        if shard_stream == stream {
             let connector = catalog.get::<Connectors>(&(tenant, connector))?;
-            let found = catalog.get::<Shards>(&id)?.zip(connector);
-            feeds.extend(found.map(|(shard, connector)| Feed { shard, connector }));
+            let pair = catalog.get::<Shards>(&id)?.zip(connector);
+            feeds.extend(pair.map(|(shard, connector)| Feed { shard, connector }));
         }
     }
     Ok(feeds)
@@ -74,8 +74,8 @@ pub(crate) fn shared_scope(
     is_load: bool,
 ) -> Result<Option<String>> {
     let all = feeds(catalog, connector.tenant_id, stream)?;
-    let own = connector.key_scope();
-    if let Some(earlier) = all.iter().find(|feed| feed.connector.key_scope() == own) {
+    let scope = connector.key_scope();
+    if let Some(earlier) = all.iter().find(|feed| feed.connector.key_scope() == scope) {
         return Ok(earlier.shard.key_scope.clone());
     }
     if connector.configured_scope().is_some() || !all_support(catalog, Feature::Deliveries)? {
@@ -105,15 +105,15 @@ pub(crate) fn scope_records(
     let merged = repairs.remove(&table.subject).unwrap_or_default().scopes;
     let repaired = |scope: String| merged.get(&scope).cloned().unwrap_or(scope);
     // The first load into a table goes to the stream with its name, or else to its first one.
-    let first = table.streams.iter().find(|own| **own == table.name).or(table.streams.first());
+    let first = table.streams.iter().find(|stream| **stream == table.name).or(table.streams.first());
     for stream in &table.streams {
         let all = feeds(catalog, table.tenant_id, stream)?;
         if Some(stream) != first && all.iter().all(|feed| feed.connector.id != connector.id) {
             continue;
         }
-        let own = shared_scope(catalog, connector, stream, true)?;
-        let own = repaired(own.unwrap_or_else(|| connector.key_scope()));
-        for feed in all.iter().filter(|feed| repaired(feed.scope()) == own) {
+        let shared = shared_scope(catalog, connector, stream, true)?;
+        let connector_scope = repaired(shared.unwrap_or_else(|| connector.key_scope()));
+        for feed in all.iter().filter(|feed| repaired(feed.scope()) == connector_scope) {
             records.insert(feed.shard.id, &(0..feed.shard.next_offset).into());
         }
     }
@@ -131,7 +131,7 @@ impl View<'_> {
         let all = self.scan::<Tables>(&(tenant, lakewright_proto::Layer::Silver))?;
         let fed = all.into_iter().map(|(_, table)| table).filter(|table| {
             let is_root = table.buckets > 0 && table.parent.is_none();
-            is_root && table.streams.iter().any(|own| own == stream)
+            is_root && table.streams.iter().any(|listed| listed == stream)
         });
         Ok(fed.min_by_key(|table| table.slice.is_none()))
     }
@@ -139,8 +139,8 @@ impl View<'_> {
     /// Returns the key scope of a shard's records, before any repair of a table.
     pub fn key_scope(&self, shard: &Shard) -> Result<String> {
         let connector = self.get::<Connectors>(&(shard.tenant_id, shard.connector_id))?;
-        let own = || connector.map_or_else(|| shard.connector_id.to_string(), |c| c.key_scope());
-        Ok(shard.key_scope.clone().unwrap_or_else(own))
+        let connector_scope = || connector.map_or_else(|| shard.connector_id.to_string(), |c| c.key_scope());
+        Ok(shard.key_scope.clone().unwrap_or_else(connector_scope))
     }
 
     /// Returns the key scope of a load. Its connector need not be stored yet.

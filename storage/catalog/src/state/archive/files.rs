@@ -148,8 +148,8 @@ fn decode(file: &ArchiveFile, bytes: Bytes) -> Result<Vec<Pair>> {
     for batch in ParquetRecordBatchReader::try_new(bytes, 1_024)? {
         let batch = batch?;
         let column = |name: &str| {
-            let found = batch.column_by_name(name).and_then(|c| c.as_binary_opt::<i32>());
-            found.ok_or_else(|| damaged("a column is missing"))
+            let column = batch.column_by_name(name).and_then(|c| c.as_binary_opt::<i32>());
+            column.ok_or_else(|| damaged("a column is missing"))
         };
         let keys = column("key")?;
         let values = column("value")?;

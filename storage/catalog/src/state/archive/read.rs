@@ -18,8 +18,8 @@ pub(crate) fn first_file(
     to: &[u8],
 ) -> Result<Option<ArchiveFile>> {
     let start = [&[ArchiveFiles::PREFIX], from].concat();
-    let found = catalog.raw_first(&start, &[ArchiveFiles::PREFIX, from[0] + 1])?;
-    let file = found.map(|(_, value)| ArchiveFiles::decode(&value)).transpose()?;
+    let entry = catalog.raw_first(&start, &[ArchiveFiles::PREFIX, from[0] + 1])?;
+    let file = entry.map(|(_, value)| ArchiveFiles::decode(&value)).transpose()?;
     Ok(file.filter(|file| from <= to && file.first[..] <= *to))
 }
 
@@ -41,7 +41,7 @@ impl View<'_> {
     pub(crate) fn last_file(&self, from: &[u8], to: &[u8]) -> Result<Option<ArchiveFile>> {
         let file = match first_file(self, to, to)? {
             None => self.previous::<ArchiveFiles>(&(), &RawKey::copy_from_slice(to))?.map(|f| f.1),
-            found => found,
+            containing => containing,
         };
         Ok(file.filter(|file| from <= to && file.last[..] >= *from))
     }
@@ -58,22 +58,22 @@ impl View<'_> {
 
     /// Returns the first archived records in `[from, to]`, at most `limit`.
     pub(crate) fn archived_range(&self, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>> {
-        let mut found = Vec::new();
+        let mut collected = Vec::new();
         let mut at = from.to_vec();
-        while found.len() < limit {
+        while collected.len() < limit {
             let Some(file) = first_file(self, &at, to)? else { break };
             let records = self.open_file(&file)?;
             for record in &records[records.partition_point(|(key, _)| *key < at)..] {
-                if found.len() == limit || record.0.as_slice() > to {
-                    return Ok(found);
+                if collected.len() == limit || record.0.as_slice() > to {
+                    return Ok(collected);
                 }
                 if !is_stale(self, &record.0)? {
-                    found.push(record.clone());
+                    collected.push(record.clone());
                 }
             }
             at = [&file.last[..], &[0]].concat();
         }
-        Ok(found)
+        Ok(collected)
     }
 
     /// Returns the last archived record in `[from, to]`.

@@ -89,8 +89,8 @@ impl CatalogStore {
         }
         if let Some((_, page)) = self.page_from(to)? {
             let end = page.partition_point(|(key, _)| key.as_slice() <= to);
-            if let Some(found) = page[..end].last() {
-                return Ok(Some(found.clone()));
+            if let Some(entry) = page[..end].last() {
+                return Ok(Some(entry.clone()));
             }
         }
         let earlier = self
@@ -104,14 +104,14 @@ impl CatalogStore {
 
     /// The first page that ends at or after a key of its space.
     fn page_from(&self, key: &[u8]) -> Result<Option<(Vec<u8>, Page)>> {
-        if let Some(found) = self.pages.find(key).filter(|(last, _)| last.first() == key.first()) {
-            return Ok(Some(found));
+        if let Some(cached) = self.pages.find(key).filter(|(last, _)| last.first() == key.first()) {
+            return Ok(Some(cached));
         }
-        let found = self
+        let next_page = self
             .direct_next(&page_key(key))?
-            .filter(|(found, _)| found.starts_with(&page_key(&key[..1])));
-        found
-            .map(|(found, value)| Ok((found[1..].to_vec(), self.open_page(&found, &value, key)?)))
+            .filter(|(stored_key, _)| stored_key.starts_with(&page_key(&key[..1])));
+        next_page
+            .map(|(stored_key, value)| Ok((stored_key[1..].to_vec(), self.open_page(&stored_key, &value, key)?)))
             .transpose()
     }
 
@@ -141,14 +141,14 @@ impl CatalogStore {
         let mut left: BTreeMap<Vec<u8>, Vec<Pair>> = BTreeMap::new();
         for (key, value) in replaced {
             let Some((last, page)) = self.page_from(&key)? else { continue };
-            if let Ok(at) = page.binary_search_by(|(found, _)| found.cmp(&key)) {
+            if let Ok(at) = page.binary_search_by(|(entry_key, _)| entry_key.cmp(&key)) {
                 left.entry(last).or_insert_with(|| page.to_vec())[at].1 = value;
             }
         }
         for key in removed {
             let Some((last, page)) = self.page_from(key)? else { continue };
-            if page.binary_search_by(|(found, _)| found.cmp(key)).is_ok() {
-                left.entry(last).or_insert_with(|| page.to_vec()).retain(|(found, _)| found != key);
+            if page.binary_search_by(|(entry_key, _)| entry_key.cmp(key)).is_ok() {
+                left.entry(last).or_insert_with(|| page.to_vec()).retain(|(entry_key, _)| entry_key != key);
             }
         }
         for (last, entries) in left {

@@ -37,9 +37,9 @@ impl PageCache {
     /// Returns a cached page by its last key and extends its range down to `from`.
     pub fn get(&self, last: &[u8], from: &[u8]) -> Option<Page> {
         let mut open = self.0.lock();
-        let (known, page) = open.pages.get_mut(last)?;
-        if from < known.as_slice() {
-            *known = from.to_vec();
+        let (covered_from, page) = open.pages.get_mut(last)?;
+        if from < covered_from.as_slice() {
+            *covered_from = from.to_vec();
         }
         Some(Arc::clone(page))
     }

@@ -63,7 +63,7 @@ proptest! {
         prop_assert_eq!(view.all::<Offsets>().unwrap(), w.model.iter().map(entry).collect::<Vec<_>>());
         for (shard, at, limit) in probes {
             let key = (ShardId(shard), at);
-            let of_shard = |found: Option<(&(u64, u64), &u64)>| found.filter(|((s, _), _)| *s == shard).map(entry);
+            let of_shard = |neighbor: Option<(&(u64, u64), &u64)>| neighbor.filter(|((s, _), _)| *s == shard).map(entry);
             prop_assert_eq!(view.get::<Offsets>(&key).unwrap(), w.model.get(&(shard, at)).map(|n| CommitSeq(*n)));
             let after = w.model.range((Included((shard, at)), Unbounded)).next();
             prop_assert_eq!(view.next::<Offsets>(&ShardId(shard), &key).unwrap(), of_shard(after));

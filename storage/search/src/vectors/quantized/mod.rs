@@ -185,8 +185,8 @@ fn hadamard(numbers: &mut [f32]) {
 }
 
 #[inline(always)]
-fn hamming_distance(one: &[u64; FIRST], other: &[u64; FIRST]) -> u32 {
-    one.iter().zip(other).map(|(a, b)| (a ^ b).count_ones()).sum()
+fn hamming_distance(code: &[u64; FIRST], other: &[u64; FIRST]) -> u32 {
+    code.iter().zip(other).map(|(a, b)| (a ^ b).count_ones()).sum()
 }
 
 /// Returns the error margin of an angle estimate, as a fraction of `bits`.
@@ -262,7 +262,7 @@ impl Quantized {
         dir: &Path,
         numbers: &[f32],
         width: usize,
-        known: Option<Arc<Cells>>,
+        previous_cells: Option<Arc<Cells>>,
     ) -> Result<Self> {
         let count = numbers.len() / width;
         let bits = width.next_power_of_two().max(64 * FIRST);
@@ -273,9 +273,9 @@ impl Quantized {
         let flip = |n: usize| if xxh3_64(&n.to_le_bytes()) & 1 == 0 { 1.0 } else { -1.0 };
         let error = error(MARGIN, bits);
         let cosine = |differ: usize| (PI * (differ as f32 / bits as f32 - error).max(0.0)).cos();
-        let known = known.filter(|cells| cells.width() == width);
-        let own = || Arc::new(Cells::new(numbers, width));
-        let cells = (count >= MIN_PARTITIONED).then(|| known.unwrap_or_else(own));
+        let reusable = previous_cells.filter(|cells| cells.width() == width);
+        let new_cells = || Arc::new(Cells::new(numbers, width));
+        let cells = (count >= MIN_PARTITIONED).then(|| reusable.unwrap_or_else(new_cells));
         let homes = cells.as_ref().map_or_else(|| vec![0; count], |cells| cells.homes(numbers));
         let mut places: Vec<u32> = (0..count as u32).collect();
         places.sort_by_key(|place| homes[*place as usize]);
@@ -347,10 +347,10 @@ impl Quantized {
 
     /// Returns the memory usage in bytes.
     pub fn memory(&self) -> usize {
-        let each = size_of::<[u64; FIRST]>() + size_of::<(Scale, f32, u32)>();
+        let per_vector = size_of::<[u64; FIRST]>() + size_of::<(Scale, f32, u32)>();
         let lists = size_of_val(self.others.as_slice()) + size_of_val(self.flips.as_slice());
         self.bytes.len()
-            + self.lengths.len() * each
+            + self.lengths.len() * per_vector
             + lists
             + self.cells.as_ref().map_or(0, |cells| cells.memory())
     }
@@ -363,9 +363,9 @@ impl Quantized {
     /// Prefetches a cell. Cells are small, so memory latency would otherwise dominate.
     fn prefetch(&self, cell: usize) {
         let Range { start, end } = self.members[cell].codes;
-        let each = self.others.len() / self.first.len().max(1);
+        let per_vector = self.others.len() / self.first.len().max(1);
         prefetch(&self.first[start..end]);
-        prefetch(&self.others[start * each..end * each]);
+        prefetch(&self.others[start * per_vector..end * per_vector]);
         prefetch(&self.lengths[start..end]);
     }
 
@@ -393,8 +393,8 @@ impl Quantized {
                 count += usize::from(differ <= limit);
             }
             for (at, differ) in &mut left[..count] {
-                for (own, other) in self.others[*at as usize * others.len()..].iter().zip(others) {
-                    *differ += hamming_distance(own, other);
+                for (stored, other) in self.others[*at as usize * others.len()..].iter().zip(others) {
+                    *differ += hamming_distance(stored, other);
                 }
             }
             for (at, differ) in left[..count].iter().map(|(at, bits)| (*at as usize, *bits)) {

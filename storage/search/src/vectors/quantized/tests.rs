@@ -26,11 +26,11 @@ fn found_and_read(subjects: usize, limit: usize, is_live: fn(usize, usize) -> bo
     let newer = Quantized::new(dir.path(), newer, WIDTH, older.cells().cloned()).unwrap();
     let cells = older.cells().unwrap();
     assert!(Arc::ptr_eq(cells, newer.cells().unwrap()));
-    let mut found = 0;
+    let mut recalled = 0;
     let mut read = 0;
-    for (query, own) in queries.chunks(WIDTH).zip(2 * MIN_PARTITIONED..) {
+    for (query, number) in queries.chunks(WIDTH).zip(2 * MIN_PARTITIONED..) {
         let live: Vec<_> =
-            (0..2 * MIN_PARTITIONED).map(|at| is_live(own % subjects, at % subjects)).collect();
+            (0..2 * MIN_PARTITIONED).map(|at| is_live(number % subjects, at % subjects)).collect();
         let mut best = Candidates::new(limit + limit / 8 + 8);
         scan(
             &[(&older, &live[..MIN_PARTITIONED]), (&newer, &live[MIN_PARTITIONED..])],
@@ -46,26 +46,26 @@ fn found_and_read(subjects: usize, limit: usize, is_live: fn(usize, usize) -> bo
         let is_found = |at: usize| {
             places.contains(&((at / MIN_PARTITIONED) as u32, (at % MIN_PARTITIONED) as u32))
         };
-        found += exact[..limit].iter().filter(|(_, at)| is_found(*at)).count();
+        recalled += exact[..limit].iter().filter(|(_, at)| is_found(*at)).count();
     }
-    (found as f32 / (30 * limit) as f32, read as f32 / (30 * cells.count()) as f32)
+    (recalled as f32 / (30 * limit) as f32, read as f32 / (30 * cells.count()) as f32)
 }
 
 #[test]
 fn cells_prune_clustered_data_without_losing_recall() {
-    let (found, read) = found_and_read(31, 10, |_, _| true);
-    assert!(found >= 0.99 && read < 0.25, "{found} found, {read} read");
+    let (recall, read) = found_and_read(31, 10, |_, _| true);
+    assert!(recall >= 0.99 && read < 0.25, "{recall} found, {read} read");
 }
 
 #[test]
 fn neighbours_are_found_outside_the_query_cluster() {
     let cases = [
         ("unclustered", found_and_read(1, 10, |_, _| true)),
-        ("query cluster filtered out", found_and_read(31, 10, |own, of| own != of)),
-        ("only two other clusters", found_and_read(31, 10, |own, of| own != of && of < 2)),
+        ("query cluster filtered out", found_and_read(31, 10, |subject, of| subject != of)),
+        ("only two other clusters", found_and_read(31, 10, |subject, of| subject != of && of < 2)),
         ("limit exceeds the cluster size", found_and_read(31, 200, |_, _| true)),
     ];
-    for (case, (found, _)) in cases {
-        assert!(found >= 0.99, "{case}: {found}");
+    for (case, (recall, _)) in cases {
+        assert!(recall >= 0.99, "{case}: {recall}");
     }
 }

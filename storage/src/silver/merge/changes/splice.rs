@@ -25,20 +25,20 @@ pub(crate) async fn splice(
     writer: &mut FileWriter,
 ) -> Result<()> {
     let reader = FileReader::open(&context.store, &file.path, file.size).await?;
-    let ours = context.changes_schema.fields();
+    let target_fields = context.changes_schema.fields();
     let mut first = 0;
     for (group, count) in reader.groups().into_iter().enumerate() {
         let change: ArrayRef = Arc::new(changes_of(first..first + count));
-        let chunks = reusable_chunks(&reader, group, ours).await?;
-        let read: Vec<&str> = ours
+        let chunks = reusable_chunks(&reader, group, target_fields).await?;
+        let read: Vec<&str> = target_fields
             .iter()
             .zip(&chunks)
             .filter(|(field, chunk)| chunk.is_none() && !is_change_metadata(field.name()))
             .map(|(field, _)| field.name().as_str())
             .collect();
         let batch = if read.is_empty() { None } else { Some(reader.group(group, &read).await?) };
-        let mut columns = Vec::with_capacity(ours.len());
-        for (field, chunk) in ours.iter().zip(chunks) {
+        let mut columns = Vec::with_capacity(target_fields.len());
+        for (field, chunk) in target_fields.iter().zip(chunks) {
             if let Some(chunk) = chunk {
                 columns.push(GroupColumn::Chunk(Box::new(chunk)));
                 continue;
@@ -66,17 +66,17 @@ pub(crate) async fn splice(
 async fn reusable_chunks(
     reader: &FileReader,
     group: usize,
-    ours: &Fields,
+    target_fields: &Fields,
 ) -> Result<Vec<Option<Chunk>>> {
-    let theirs = reader.schema().fields();
+    let file_fields = reader.schema().fields();
     let places: Vec<Option<usize>> =
-        ours.iter().map(|field| theirs.iter().position(|f| is_same(f, field))).collect();
+        target_fields.iter().map(|field| file_fields.iter().position(|f| is_same(f, field))).collect();
     let present: Vec<usize> = places.iter().flatten().copied().collect();
     let mut chunks = reader.chunks(group, &present).await?.into_iter();
-    let reused = ours.iter().zip(places).map(|(field, place)| {
+    let reused = target_fields.iter().zip(places).map(|(field, place)| {
         let at = place?;
         let chunk = chunks.next()?;
-        if theirs[at].is_nullable() == field.is_nullable() {
+        if file_fields[at].is_nullable() == field.is_nullable() {
             return Some(chunk);
         }
         chunk.to_nullable(field)
@@ -85,7 +85,7 @@ async fn reusable_chunks(
 }
 
 /// Returns whether two fields encode their values in the same way.
-fn is_same(theirs: &Field, ours: &Field) -> bool {
+fn is_same(file_field: &Field, target_field: &Field) -> bool {
     let id = |f: &Field| f.metadata().get(FIELD_ID).cloned();
-    theirs.name() == ours.name() && theirs.data_type() == ours.data_type() && id(theirs) == id(ours)
+    file_field.name() == target_field.name() && file_field.data_type() == target_field.data_type() && id(file_field) == id(target_field)
 }

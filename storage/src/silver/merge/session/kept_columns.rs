@@ -94,20 +94,20 @@ impl MergeSession {
         rows: Vec<usize>,
     ) -> Result<RecordBatch> {
         let mut sources: Vec<RecordBatch> = Vec::new();
-        let mut found: HashMap<usize, Source> = HashMap::new();
+        let mut previous_rows: HashMap<usize, Source> = HashMap::new();
         let mut by_file: BTreeMap<FileId, Vec<(u32, usize)>> = BTreeMap::new();
-        let mut own: HashMap<usize, usize> = HashMap::new();
+        let mut source_numbers: HashMap<usize, usize> = HashMap::new();
         for row in rows {
             let key = key(&batch.keys, row)?;
             match self.slots.get(&key).and_then(|slot| slot.place) {
                 Some(Place::Old(file, old)) => by_file.entry(file).or_default().push((old, row)),
                 Some(_) => {
                     if let Some((number, old)) = self.kept.rows.get(&key) {
-                        let source = *own.entry(*number).or_insert_with(|| {
+                        let source = *source_numbers.entry(*number).or_insert_with(|| {
                             sources.push(self.kept.batches[*number].clone());
                             sources.len() - 1
                         });
-                        found.insert(row, (source, *old));
+                        previous_rows.insert(row, (source, *old));
                     }
                 }
                 None => {}
@@ -133,18 +133,18 @@ impl MergeSession {
             let read = concat_batches(&first.schema(), &batches)?;
             for (old, row) in places {
                 let at = wanted.rank(u64::from(old)) as usize - 1;
-                found.insert(row, (sources.len(), at));
+                previous_rows.insert(row, (sources.len(), at));
             }
             sources.push(read);
         }
-        if found.is_empty() {
+        if previous_rows.is_empty() {
             return Ok(batch.rows.clone());
         }
         let mut all: Vec<ArrayRef> = batch.rows.columns().to_vec();
         for name in columns {
             let at = batch.rows.schema_ref().index_of(name)?;
-            let own = Arc::clone(&all[at]);
-            all[at] = with_previous_values(own, name, &sources, &found)?;
+            let current = Arc::clone(&all[at]);
+            all[at] = with_previous_values(current, name, &sources, &previous_rows)?;
         }
         Ok(RecordBatch::try_new(batch.rows.schema(), all)?)
     }
@@ -188,28 +188,28 @@ impl MergeBatch {
 
 /// Returns the column with previous values substituted where they were found.
 fn with_previous_values(
-    own: ArrayRef,
+    current: ArrayRef,
     name: &str,
     sources: &[RecordBatch],
-    found: &HashMap<usize, Source>,
+    previous_rows: &HashMap<usize, Source>,
 ) -> Result<ArrayRef> {
-    let mut arrays = vec![Arc::clone(&own)];
+    let mut arrays = vec![Arc::clone(&current)];
     // A file may predate the column.
     let mut numbers: Vec<Option<usize>> = Vec::with_capacity(sources.len());
     for source in sources {
         numbers.push(match source.column_by_name(name) {
             Some(column) => {
-                arrays.push(cast(column, own.data_type())?);
+                arrays.push(cast(column, current.data_type())?);
                 Some(arrays.len() - 1)
             }
             None => None,
         });
     }
     let place = |row: usize| {
-        let before = found.get(&row).and_then(|(source, at)| Some((numbers[*source]?, *at)));
+        let before = previous_rows.get(&row).and_then(|(source, at)| Some((numbers[*source]?, *at)));
         before.unwrap_or((0, row))
     };
-    let places: Vec<(usize, usize)> = (0..own.len()).map(place).collect();
+    let places: Vec<(usize, usize)> = (0..current.len()).map(place).collect();
     let arrays: Vec<&dyn arrow_array::Array> = arrays.iter().map(AsRef::as_ref).collect();
     Ok(interleave(&arrays, &places)?)
 }

@@ -177,13 +177,13 @@ impl MergeSession {
         while !open.is_empty() {
             let name = |head: &usize| element_key(parents.value(*head), Some(lengths[*head]));
             let names = StringArray::from_iter_values(open.iter().map(name));
-            let own = StringArray::from_iter_values(open.iter().map(|head| scopes.value(*head)));
-            let keys = self.ids(own.iter().flatten(), &names)?;
+            let head_scopes = StringArray::from_iter_values(open.iter().map(|head| scopes.value(*head)));
+            let keys = self.ids(head_scopes.iter().flatten(), &names)?;
             let columns: [(&str, ArrayRef); 2] =
-                [("_key_scope", Arc::new(own)), ("_source_key", Arc::new(names))];
+                [("_key_scope", Arc::new(head_scopes)), ("_source_key", Arc::new(names))];
             let rows = RecordBatch::try_from_iter(columns)?;
-            let mut found = self.load_key_states(&keys, &rows).await?.into_iter();
-            open.retain(|_| found.next().is_some_and(|at| self.slots.states[at].entry.is_some()));
+            let mut slot_numbers = self.load_key_states(&keys, &rows).await?.into_iter();
+            open.retain(|_| slot_numbers.next().is_some_and(|at| self.slots.states[at].entry.is_some()));
             open.iter().for_each(|head| lengths[*head] += 1);
         }
         Ok(lengths)
@@ -208,10 +208,10 @@ impl MergeSession {
         out.versions = Int64Array::from_iter_values(changes.iter().map(|c| c.version));
         columns[out.rows.schema_ref().index_of("_version")?] = Arc::new(out.versions.clone());
         if changes.iter().any(|change| change.removes.is_some()) {
-            let own = texts(&out, "_source_key")?;
+            let source_keys = texts(&out, "_source_key")?;
             let names = changes.iter().enumerate().map(|(row, change)| match change.removes {
-                Some(_) => element_key(own.value(row), change.removes),
-                None => own.value(row).to_owned(),
+                Some(_) => element_key(source_keys.value(row), change.removes),
+                None => source_keys.value(row).to_owned(),
             });
             let names = StringArray::from_iter_values(names);
             out.keys = self.ids(texts(&out, "_key_scope")?.iter().flatten(), &names)?;

@@ -28,7 +28,7 @@ impl MergeSession {
                 NO_VERSION => *version = *latest,
                 // An absence marker lets any version restore the row.
                 i64::MAX => *latest = 0,
-                own => *latest = own.max(*latest),
+                version => *latest = version.max(*latest),
             }
         }
         batch.versions = Int64Array::from(versions);
