@@ -1,5 +1,13 @@
 //! The data plane: Arrow Flight SQL over the tenant sessions of `lakewright_query`.
 //! Tickets and statement handles are signed values, so any node serves what another planned.
+//!
+//! A **ticket** names a result to fetch, and a **handle** a prepared statement. Their **claims**
+//! are the signed content. A query's **passport** is the provenance of its result, with its
+//! notices.
+//!
+//! A **block** is an explicit transaction. A driver begins the next one when the last has ended,
+//! and these form a **series**, in which its prepared statements stay valid. A **mark** is a fact
+//! about a session that the catalog keeps for a day, so that it outlasts the session's node.
 
 #![allow(clippy::redundant_clone, reason = "it proves again that each boxed future is `Send`")]
 

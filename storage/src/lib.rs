@@ -1,5 +1,8 @@
 //! Durable storage: objects, files, table state and packs.
 //!
+//! A row's **source key** is the text of its key, and its **key scope** is the namespace in which
+//! that text is unique. The row's **ID** is a hash of its tenant, entity, key scope and source key.
+//!
 //! - [`object`]: the object store (a local directory or S3). [`paths`] defines its keys.
 //! - [`parquet`]: immutable data files and their footers.
 //! - [`integrity`]: checksums. [`damage`] checks a stored object.

@@ -1,5 +1,22 @@
 //! The catalog holds the desired and committed state. Commands pass through the log, only `apply`
 //! changes the state, and reads use typed key spaces in a consistent view.
+//!
+//! The glossary and `CONTRIBUTING.md` define the general terms. This crate also uses these:
+//!
+//! - **Catalog time** is the time that commands carry. `apply` has no other clock.
+//! - An **operation** is an entry in a Silver table's log, such as a load or a column change. While
+//!   it is in progress, its **transaction** holds the table's name and excludes other transactions.
+//! - Merges and rebuilds skip **withdrawn** records, although these stay in Bronze. To **release**
+//!   them is to put them into effect. A transaction also releases its table when it ends.
+//! - A **revision** of a table changes its pack version or its withdrawn records, and requests a
+//!   rebuild. The **swap** is the command that makes the rebuilt files and the revision current
+//!   together. The revisions of a closed month are unrelated.
+//! - A **delivery** is one version of a file, a part appended to it, or a set of files that is
+//!   applied together. The **ledger**, which users know as the file history, lists the deliveries.
+//! - A **child table** has a row for each element of a list in the records of its **parent**.
+//! - A **key scope** is a namespace of keys. Equal keys identify the same row only within one
+//!   scope.
+//! - The **sweep** is the job that deletes the objects that nothing needs any longer.
 
 pub mod anomaly;
 pub mod appended;

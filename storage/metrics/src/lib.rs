@@ -1,5 +1,10 @@
 //! Metric definitions, read from `metrics.yaml` and `metrics/*.yaml` in a tenant's packs.
 //!
+//! A metric's **formula** is its expression with the references to other metrics expanded. Each
+//! aggregate in it is a **part**, whose **timing** (`at`, `window` and `ago`) selects the rows that
+//! count for a period. A **word** is a name that a comparison uses like a value of a column, but
+//! that stands for a SQL condition.
+//!
 //! This crate parses, validates and merges definitions. `lakewright-query` plans them.
 
 mod calendar;

@@ -1,5 +1,9 @@
 //! Keyword and vector search.
 //!
+//! A **chunk**, which queries call a **passage**, is a piece of a row's text that is indexed and
+//! embedded separately. A **term** is the form in which a word is indexed. A **cell** is the set of
+//! vectors that have the same nearest centroid.
+//!
 //! An index is a list of segments, oldest first. Each segment is an immutable Lance dataset packed
 //! into one object, so the catalog, garbage collection and backups treat it like any other file.
 //!

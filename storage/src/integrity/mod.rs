@@ -2,6 +2,9 @@
 //!
 //! A checksum is stored where the object's format has room that other readers ignore, so older
 //! nodes and other engines read the object as before. Objects without one stay readable.
+//!
+//! To **seal** an object is to add its checksum to its bytes. A **sidecar** is a separate object
+//! with the checksums of a file whose bytes others define.
 
 pub mod blocks;
 pub mod embedded;

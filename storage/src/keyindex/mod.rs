@@ -1,5 +1,9 @@
 //! The key index of a bucket, which maps a key to its row, version and content hash.
 //!
+//! A **key** here is a row's ID, and a **run** is one file of the index, not a connector's run. A
+//! **tombstone** is the entry of a deleted key. An **ordinal** is a number derived from a source
+//! key, whose range in a run lets lookups skip that run.
+//!
 //! It is a log-structured merge tree of immutable runs in the object store. Runs with the
 //! same `level_order` share no key and form a layer. A newer layer hides the entries of
 //! older ones. Each commit adds a layer, and background merges combine layers of similar size.

@@ -1,5 +1,8 @@
 //! Packs, the declarative models of source data. A pack defines entities, each with its fields,
 //! their paths in a record, and validation rules. The engine has no other domain knowledge.
+//!
+//! A **child entity** has a row for each element of a list in the records of its **parent**. An
+//! entity that **follows** its source gets new pack versions automatically as its records change.
 
 mod adaptation;
 mod calendar;

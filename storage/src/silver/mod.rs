@@ -2,6 +2,11 @@
 //! locates each key's row. Regardless of batching, the result equals applying the records one at a
 //! time in order.
 //!
+//! A **delta** is the atomic change that one merge or compaction makes to a bucket's files,
+//! deletion vectors and key index. A **session** is a merge in progress. A row is **live** unless a
+//! deletion vector marks it. An **absence marker** is a record which says that the source no longer
+//! has a key.
+//!
 //! - [`merge`]: applies batches and produces a delta. `key_state` holds the upsert decision.
 //! - [`key_buckets`]: splits a merge into sessions that can run in parallel.
 //! - [`compact`]: combines small files.

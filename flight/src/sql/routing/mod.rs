@@ -2,6 +2,10 @@
 //!
 //! That node is asked first whether it takes the call. If not, the call runs here, where its session
 //! is restored or it gets an error. A forwarded call is never repeated, since it may have run.
+//!
+//! That request is a **probe**. A **hop** is one forwarding: either **home**, to the node of the
+//! call's session, or as a **guest** to the node of its transaction or result. A guest carries the
+//! options of its session.
 
 mod bodies;
 mod forward;

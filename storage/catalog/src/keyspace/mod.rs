@@ -1,5 +1,8 @@
 //! Typed key spaces: the whole catalog is one ordered map, and each space is a prefix of it.
 //!
+//! The **owner** of a record is the tenant, table, shard, run or other record through which it is
+//! found. This is unrelated to the node that owns a shard or a merge.
+//!
 //! A space is declared once, with `spaces!`. Deletion, the search of a tenant's records, the repair
 //! of clock jumps and the waking of jobs all follow from the declarations.
 

@@ -1,4 +1,8 @@
 //! The ledger of deliveries: the files that loads and connectors have committed to Bronze.
+//!
+//! A delivery is **held** while it has a [`Question`] for a person, and an export is **staged**
+//! until it is applied or skipped. In both states, its records are withdrawn. An **export** is a
+//! set of files that replaces a **slice**: a part of the table's rows, such as those of one period.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,7 @@
 //! Closed months, and the table events that queries of an earlier instant depend on.
+//!
+//! A **closing** stores a month's figures as they were known when it was closed. Closing the month
+//! again adds a closing with the next revision number.
 
 use std::collections::{BTreeMap, BTreeSet};
 

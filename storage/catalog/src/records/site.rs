@@ -1,4 +1,9 @@
 //! Where the lake is stored, and what a copy of it must leave to the original.
+//!
+//! A **place** is one way to reach the store, and an **integration** is something through which the
+//! cluster changes another system. A lake that is opened in a new place pauses its integrations.
+//! The operator declares it **moved** if the original has stopped for good, and otherwise a
+//! **clone**.
 
 use lakewright_proto::{Advise as _, ClusterId, ConnectorId, Message, Step, TenantId};
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,7 @@
 //! What becomes of access rules when relations are dropped, renamed and created.
+//!
+//! The **exposure** of a derived relation is what it can reveal: its columns, the relations that it
+//! reads and the query that selects its rows.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,9 @@
 //! The state on disk: one ordered map, its transactions, views, copies and checksums.
+//!
+//! A **view** reads the state at one catalog version. A **transaction** here is the set of writes
+//! of one log entry, not a transaction on a table. **Logical** pairs are the keys and values that
+//! readers see. The **physical** pairs in sled differ where a large value is split or commits are
+//! packed.
 
 pub(crate) mod archive;
 pub(crate) mod checksum;

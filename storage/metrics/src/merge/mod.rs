@@ -1,4 +1,7 @@
 //! Merges the definitions in a tenant's packs.
+//!
+//! This is unrelated to the merge of a Silver table. A **draft** is a valid model whose metrics are
+//! not yet resolved.
 
 mod conversions;
 mod copies;

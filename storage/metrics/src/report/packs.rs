@@ -1,4 +1,7 @@
 //! The reports in a tenant's packs, and their checks before a pack is pinned.
+//!
+//! A built-in pack **lends** a report when its current version supplies it, although the tenant has
+//! not pinned that version.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,4 +1,8 @@
 //! Finds the child tables that are merged and revised together with their parent.
+//!
+//! A **revision** changes a table's pack version, **withdraws** records from it or **releases**
+//! withdrawn ones. Its **swap** makes the resulting rebuild current. A child's rows come from the
+//! same records, so the swap can include the child's rebuild. See also the [crate's terms](crate).
 
 use lakewright_proto::{Feature, Layer, TenantId};
 use lakewright_storage::error::Result;
