@@ -30,7 +30,7 @@ pub struct SourceReach {
     /// Readable directories. Those that end in [`TENANT`] are per tenant; the rest are shared.
     pub directories: Vec<PathBuf>,
     /// The node's internal directories, which are denied regardless of `directories`.
-    pub own: Vec<PathBuf>,
+    pub node_directories: Vec<PathBuf>,
     /// The lake's location if it is in a bucket. Sources cannot read it.
     pub lake: Option<OwnBucket>,
     /// Whether sources without credentials may use the node's.
@@ -52,7 +52,7 @@ impl SourceReach {
     pub fn everything() -> Self {
         Self {
             directories: vec![PathBuf::from("/")],
-            own: Vec::new(),
+            node_directories: Vec::new(),
             lake: None,
             own_credentials: true,
             node_role: None,
@@ -86,7 +86,7 @@ impl SourceReach {
 
     /// Returns whether a path is inside, or contains, one of the node's internal directories.
     fn is_own(&self, real: &Path) -> bool {
-        self.own
+        self.node_directories
             .iter()
             .map(|node_path| self::real(node_path))
             .any(|node_path| real.starts_with(&node_path) || node_path.starts_with(real))
@@ -260,7 +260,7 @@ mod tests {
         symlink(at("node"), at("inbox/link")).unwrap();
         let reach = SourceReach {
             directories: vec![at("inbox"), at("node")],
-            own: vec![at("node")],
+            node_directories: vec![at("node")],
             ..SourceReach::default()
         };
         assert_eq!(reach.check_path(&at("inbox")), None);

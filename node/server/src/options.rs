@@ -82,7 +82,7 @@ fn source_reach(config: &Config, cluster: ClusterId) -> SourceReach {
     };
     SourceReach {
         directories: config.sources.directories.clone(),
-        own: std::iter::once(config.node.data_dir.clone()).chain(lake).collect(),
+        node_directories: std::iter::once(config.node.data_dir.clone()).chain(lake).collect(),
         lake: OwnBucket::of(&store_config(config), cluster),
         own_credentials: config.sources.own_credentials,
         node_role: config

@@ -179,7 +179,7 @@ impl GrantHandler {
                 if table_access.grants.is_empty() { role.clone() } else { table_access.grants.join("; ") };
             access.tables.push(pb::TableAccess {
                 table: table_access.table,
-                own_privileges: table_access.own,
+                own_privileges: table_access.user_privileges,
                 readable: table_access.refusal.is_none(),
                 reason: table_access.refusal.unwrap_or(basis),
                 masked: table_access.masked.into_iter().collect(),

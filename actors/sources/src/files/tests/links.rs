@@ -16,7 +16,7 @@ fn bounds(dir: &Path) -> SourceReach {
     fs::write(at("own/acme/mine.ndjson"), "{\"mine\":1}\n").unwrap();
     SourceReach {
         directories: vec![at("in"), at("own/{tenant}")],
-        own: vec![at("node")],
+        node_directories: vec![at("node")],
         ..SourceReach::default()
     }
     .of_tenant("acme")

@@ -20,7 +20,7 @@ pub struct TableAccess {
     /// The grants that cover it. Empty if a role does.
     pub grants: Vec<String>,
     /// The privileges that were granted to the user by name.
-    pub own: Vec<String>,
+    pub user_privileges: Vec<String>,
     /// Why it cannot be read despite them.
     pub refusal: Option<String>,
     /// The masked columns of the relation or of the tables behind it, with the causes.

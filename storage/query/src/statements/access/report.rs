@@ -143,7 +143,7 @@ pub(crate) fn table_access(
                 for to in &rights.grantees {
                     let grant = rights.rules.grant(to, &on).filter(|g| !g.privileges.is_empty());
                     if let (Some(grant), Grantee::User(_)) = (grant, to) {
-                        access.own.extend(grant.privileges.iter().map(|privilege| keywords(&[*privilege])));
+                        access.user_privileges.extend(grant.privileges.iter().map(|privilege| keywords(&[*privilege])));
                     }
                     access
                         .grants
