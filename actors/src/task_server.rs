@@ -35,7 +35,8 @@ async fn run(services: Arc<Services>, mut call: Call) -> Result<(), WorkError> {
     let work: BoxFuture<'static, Result<(), WorkError>> = match task {
         // A node that is stopping needs these answered to finish its own merges.
         Task::Take => {
-            return Box::pin(rows::serve(&task_services, tenant, call.receive().await?, call)).await;
+            return Box::pin(rows::serve(&task_services, tenant, call.receive().await?, call))
+                .await;
         }
         // Two busy nodes would only pay for exchanging their splits.
         Task::Examine | Task::Ingest | Task::Revalidate if is_busy => {
@@ -43,9 +44,15 @@ async fn run(services: Arc<Services>, mut call: Call) -> Result<(), WorkError> {
         }
         Task::Examine => examine::serve(task_services, tenant, call.receive().await?, call).boxed(),
         Task::Ingest => split::serve(task_services, tenant, call.receive().await?, call).boxed(),
-        Task::Revalidate => reader::serve(task_services, tenant, call.receive().await?, call).boxed(),
-        Task::Merge => key_buckets::serve(task_services, tenant, call.receive().await?, call).boxed(),
-        Task::MergeIndex => index::serve(task_services, tenant, call.receive().await?, call).boxed(),
+        Task::Revalidate => {
+            reader::serve(task_services, tenant, call.receive().await?, call).boxed()
+        }
+        Task::Merge => {
+            key_buckets::serve(task_services, tenant, call.receive().await?, call).boxed()
+        }
+        Task::MergeIndex => {
+            index::serve(task_services, tenant, call.receive().await?, call).boxed()
+        }
     };
     let work = async {
         services.wait_for(|view| Ok((view.version()? >= catalog_version).then_some(()))).await?;

@@ -67,7 +67,8 @@ pub fn observe_catalog(now_us: i64) {
 
 /// Returns the time for objects and commands, if the machine's clock is not suitable.
 pub(crate) fn adjusted() -> Option<Duration> {
-    let catalog = Some(references()).and_then(|clocks| clocks.catalog.filter(|_| clocks.rewinds == 0));
+    let catalog =
+        Some(references()).and_then(|clocks| clocks.catalog.filter(|_| clocks.rewinds == 0));
     catalog.map(extrapolate).filter(|time| *time > local() + TOLERATED_SKEW).or_else(substitute)
 }
 

@@ -106,7 +106,8 @@ fn a_target_is_tested_exactly_if_it_has_tests() {
     let mut faults = Vec::new();
     for folder in LAYERS.into_iter().filter(|folder| !folder.starts_with("tests")) {
         let manifest = manifest(folder);
-        let crate_sources = sources.iter().filter(|(path, _)| path.starts_with(&format!("{folder}/src/")));
+        let crate_sources =
+            sources.iter().filter(|(path, _)| path.starts_with(&format!("{folder}/src/")));
         let (main, library): (Vec<_>, Vec<_>) =
             crate_sources.partition(|(path, _)| path.ends_with("/src/main.rs"));
         let mut check = |target: Option<&toml::Value>, key: &str, is_needed: bool| {

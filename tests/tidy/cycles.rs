@@ -71,7 +71,8 @@ fn imports() -> Imports {
         let imported = imports.entry((krate.clone(), module.join("::"))).or_default();
         for path in referenced_paths(module, code) {
             let mut prefixes = (0..=path.len()).rev().map(|length| &path[..length]);
-            if let Some(other) = prefixes.find(|prefix| module_paths.contains(&(krate.as_str(), *prefix)))
+            if let Some(other) =
+                prefixes.find(|prefix| module_paths.contains(&(krate.as_str(), *prefix)))
                 && !other.starts_with(module)
                 && !module.starts_with(other)
             {

@@ -23,7 +23,10 @@ const EXTENDED: [(&str, &[&str]); 1] = [("statements", &["SavedTable", "Views"])
 /// Returns the path and code of each module below the crate's root.
 fn query_modules() -> Vec<(Vec<String>, String)> {
     let query_modules = modules().into_iter().filter(|(krate, ..)| krate == "storage/query");
-    query_modules.map(|(_, module, code)| (module, code)).filter(|(module, _)| !module.is_empty()).collect()
+    query_modules
+        .map(|(_, module, code)| (module, code))
+        .filter(|(module, _)| !module.is_empty())
+        .collect()
 }
 
 fn layer_of(path: &[String]) -> Option<usize> {

@@ -127,7 +127,10 @@ impl SourceReach {
 
     /// Returns the path of an allowed program, or an error message.
     pub fn resolve_program(&self, key: &str, name: &str) -> Result<PathBuf, String> {
-        let tap = self.taps.iter().find(|path| path.file_name().is_some_and(|file_name| file_name == name));
+        let tap = self
+            .taps
+            .iter()
+            .find(|path| path.file_name().is_some_and(|file_name| file_name == name));
         tap.cloned().ok_or_else(|| {
             format!(
                 "{key}: program {name} is not allowed on this node; the node's operator can add \
@@ -150,7 +153,11 @@ impl SourceReach {
                 .map(|part| part.unwrap_or_default().trim().to_lowercase())
         };
         (!self.own_credentials
-            && self.own_roles.iter().chain(&self.node_role).any(|node_arn| key(node_arn) == key(arn)))
+            && self
+                .own_roles
+                .iter()
+                .chain(&self.node_role)
+                .any(|node_arn| key(node_arn) == key(arn)))
         .then(|| format!("role_arn: {arn} belongs to the node; create a role for this tenant"))
     }
 

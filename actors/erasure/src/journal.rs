@@ -168,8 +168,8 @@ pub async fn reinstate(
         let tenant = request.tenant;
         let number = request.number;
         let stored_erasure = services.catalog.view().get::<SubjectErasures>(&(tenant, number))?;
-        let is_known =
-            stored_erasure.is_some_and(|k| !k.step.is_open() && (k.is_lifted || !request.is_lifted));
+        let is_known = stored_erasure
+            .is_some_and(|k| !k.step.is_open() && (k.is_lifted || !request.is_lifted));
         if is_known || services.catalog.view().get::<Tenants>(&tenant)?.is_none() {
             continue;
         }

@@ -79,7 +79,8 @@ impl Pass {
 
     /// Returns the instant before which a table's data has expired at `at`, if it ever expires.
     pub(crate) fn cutoff(&self, table: &Table, at: i64) -> Option<i64> {
-        let table_cutoff = self.policy.cutoff(table.layer, at).filter(|_| !table.has_closed_rows())?;
+        let table_cutoff =
+            self.policy.cutoff(table.layer, at).filter(|_| !table.has_closed_rows())?;
         // Quality results are the only evidence that a Silver row was delivered again unchanged.
         let renews_silver = table.layer == Layer::System && table.name == QUALITY_RESULTS;
         let silver = self.policy.cutoff(Layer::Silver, at).filter(|_| renews_silver);

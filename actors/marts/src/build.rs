@@ -248,7 +248,9 @@ pub(crate) async fn commit(
         Err(e) if e.code == ErrorCode::Conflict => {
             let covers = |last: &GoldBuild| {
                 last.snapshot > attempted_build.snapshot
-                    || attempted_build.is_incremental() && (last.date, &last.inputs) == (attempted_build.date, &attempted_build.inputs)
+                    || attempted_build.is_incremental()
+                        && (last.date, &last.inputs)
+                            == (attempted_build.date, &attempted_build.inputs)
             };
             let last = crate::last(&services.catalog.view(), tenant, mart)?;
             last.filter(|last| last.pack == attempted_build.pack && covers(last)).ok_or(e)?

@@ -70,7 +70,8 @@ pub async fn check(
         }
     }
     // The other proposed versions have their own checks.
-    for other in others.iter().filter(|pinned| rest.versions().all(|new| !Arc::ptr_eq(pinned, new))) {
+    for other in others.iter().filter(|pinned| rest.versions().all(|new| !Arc::ptr_eq(pinned, new)))
+    {
         for mart in other.pack.marts() {
             if other.pack.name() != VIEWS
                 && may_break(&pinned, other, mart, pack).await
@@ -162,8 +163,10 @@ fn newly_supplemented<'a>(
     pack: &'a LoadedPack,
 ) -> Result<Vec<&'a Mart>, Error> {
     let packs = pinned.packs()?;
-    let existing_supplements: Vec<_> = packs.iter().flat_map(|pinned| pinned.pack.supplements()).collect();
-    let added = pack.pack.supplements().filter(|supplement| !existing_supplements.contains(supplement));
+    let existing_supplements: Vec<_> =
+        packs.iter().flat_map(|pinned| pinned.pack.supplements()).collect();
+    let added =
+        pack.pack.supplements().filter(|supplement| !existing_supplements.contains(supplement));
     let names: Vec<String> = added.map(|(_, name)| quote::literal(name)).collect();
     let names_one = |mart: &Mart| names.iter().any(|name| mart.sql.contains(name.as_str()));
     Ok(pack.pack.marts().iter().filter(|mart| names_one(mart)).collect())
@@ -196,8 +199,10 @@ fn check_names(
     let builtin = engine.options().builtin;
     let builtin_names: Vec<&str> = builtin.iter().map(|(name, _)| *name).collect();
     for name in pack.pack.reads().iter().filter(|name| !builtin_names.contains(&name.as_str())) {
-        let message =
-            format!("{name:?} is not a built-in pack; the built-in packs are {}", builtin_names.join(", "));
+        let message = format!(
+            "{name:?} is not a built-in pack; the built-in packs are {}",
+            builtin_names.join(", ")
+        );
         checked.refused.push(("reads".to_owned(), invalid(message)));
     }
     for entity in pack.pack.omitted() {

@@ -45,9 +45,9 @@ pub async fn marts(
 fn may_read(view: &View<'_>, mart: &Status, tables: &BTreeSet<(Layer, String)>) -> bool {
     let is_named = |read: &String| {
         let (schema, name) = read.split_once('.').unwrap_or_default();
-        tables
-            .iter()
-            .any(|(layer, table_name)| layer.as_str() == schema && table_name == stored_table(*layer, name))
+        tables.iter().any(|(layer, table_name)| {
+            layer.as_str() == schema && table_name == stored_table(*layer, name)
+        })
     };
     let was_read = |input: &GoldInput| {
         view.table(input.table).is_ok_and(|table| tables.contains(&(table.layer, table.name)))

@@ -70,7 +70,8 @@ fn follow_copies(readers: &[Reader], retyped: &mut Retyped) -> bool {
     for reader in readers {
         let Some((layer, table)) = &reader.table else { continue };
         for (column, origins) in &reader.uses.columns {
-            if let Some(changed_source) = origins.iter().find_map(|origin| source(retyped, origin)) {
+            if let Some(changed_source) = origins.iter().find_map(|origin| source(retyped, origin))
+            {
                 retyped.insert((*layer, table.clone(), column.clone()), changed_source);
             }
         }
@@ -83,8 +84,9 @@ async fn readers(
     changed: &Pack,
     builtin: BuiltinPacks,
 ) -> Result<Vec<Reader>, Error> {
-    let is_other =
-        |name: &str| name != changed.name() && builtin.iter().all(|(builtin_name, _)| *builtin_name != name);
+    let is_other = |name: &str| {
+        name != changed.name() && builtin.iter().all(|(builtin_name, _)| *builtin_name != name)
+    };
     let mut readers = Vec::new();
     // A query that is invalid already must not block the change.
     let mut add =

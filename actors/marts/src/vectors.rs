@@ -262,7 +262,8 @@ pub async fn build(
     // The texts of a damaged segment are embedded again.
     let damaged = services.catalog.view().damage_for(tenant)?;
     segment_files.retain(|file| damaged.iter().all(|damage| damage.path != file.path));
-    let build = Build { services, engine, tenant, index, name: &name, chunks, known: segment_files };
+    let build =
+        Build { services, engine, tenant, index, name: &name, chunks, known: segment_files };
     let wanted = build.extend(model_of(index)?).await;
     let outgoing = match &last {
         Some(last) if !wanted.as_ref().is_ok_and(|wanted| wanted.is_whole) => {
@@ -323,7 +324,8 @@ pub async fn compact(
     let mut rows = 0;
     let versions: BTreeSet<&str> = segment_files.iter().map(version_of).collect();
     for version in versions {
-        let version_files: Vec<_> = segment_files.iter().filter(|f| version_of(f) == version).cloned().collect();
+        let version_files: Vec<_> =
+            segment_files.iter().filter(|f| version_of(f) == version).cloned().collect();
         let store = services.store.inner().as_ref();
         let open = engine.segments().open(store, chunks.clone(), version_files.clone()).await?;
         rows = open.vectors().count().max(rows);

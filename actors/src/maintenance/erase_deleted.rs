@@ -151,7 +151,10 @@ pub async fn erase_tenant(services: &Services, tenant: TenantId) -> Result<u64, 
             bytes += size.unwrap_or(0);
         }
     }
-    services.catalog.propose("node", Command::Erased { tenant, found: object_count, objects, bytes }).await?;
+    services
+        .catalog
+        .propose("node", Command::Erased { tenant, found: object_count, objects, bytes })
+        .await?;
     tracing::info!(%tenant, objects, bytes, "erased a deleted tenant's objects");
     Ok(objects)
 }

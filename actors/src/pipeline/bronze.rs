@@ -270,7 +270,8 @@ fn stored_payloads(rows: &RecordBatch, payloads: &ArrayRef) -> Result<Payloads, 
 
 fn stored_formats(input: &Input) -> StringArray {
     let formats: ArrayRef = Arc::new(input.format.clone());
-    if is_constant(&formats) && input.is_lossy.iter().all(|is_lossy| *is_lossy == input.is_lossy[0]) {
+    if is_constant(&formats) && input.is_lossy.iter().all(|is_lossy| *is_lossy == input.is_lossy[0])
+    {
         return repeated(&stored_format(input.format.value(0), input.is_lossy[0]), formats.len());
     }
     let bytes = input.format.value_data().len() + input.format.len() * EXACT.len();

@@ -38,7 +38,8 @@ pub(super) fn balance(plan: &mut Plan<'_>, limit: usize) -> bool {
         }
     }
     let held_by_node = held_by_node.into_iter().map(Held::from_iter).collect();
-    let mut round = Round { steps: 4 * plan.units.len() + 1, plan, held: held_by_node, limit, more: false };
+    let mut round =
+        Round { steps: 4 * plan.units.len() + 1, plan, held: held_by_node, limit, more: false };
     loop {
         let before = round.steps;
         round.more = false;

@@ -26,8 +26,10 @@ pub fn is_placed(problem: &Problem, solution: &Solution) -> Result<(), String> {
     }
     let current_nodes: BTreeMap<UnitId, Option<NodeId>> =
         problem.units.iter().map(|u| (u.id, u.at)).collect();
-    if let Some((id, node)) =
-        solution.moves.iter().find(|(id, node)| current_nodes.get(id).is_none_or(|at| *at == Some(*node)))
+    if let Some((id, node)) = solution
+        .moves
+        .iter()
+        .find(|(id, node)| current_nodes.get(id).is_none_or(|at| *at == Some(*node)))
     {
         return Err(format!("{id:?} is unknown or already on node {node}"));
     }

@@ -150,7 +150,8 @@ struct Search {
 impl Search {
     /// Hashes a file name, without the prefix that differs between uploads.
     fn file(&self, name: &str) -> u64 {
-        let original_name = name.split_once('-').filter(|_| self.is_upload).map_or(name, |(_, rest)| rest);
+        let original_name =
+            name.split_once('-').filter(|_| self.is_upload).map_or(name, |(_, rest)| rest);
         xxh3_64(original_name.as_bytes())
     }
 
@@ -194,7 +195,8 @@ impl Search {
         for block in &blocks {
             for (rejected_offset, (file, at)) in files.range(block.0..block.0 + block.1) {
                 for (offset, (other_file, position, hash)) in others.range(around(block)) {
-                    let is_in_order = offset.cmp(rejected_offset) == position.cmp(&self.rejected[*at].position);
+                    let is_in_order =
+                        offset.cmp(rejected_offset) == position.cmp(&self.rejected[*at].position);
                     if other_file == file && is_in_order {
                         self.by_neighbour.entry(*hash).or_default().push(*at);
                     }
@@ -326,7 +328,8 @@ fn same_source(view: &View<'_>, shard: ShardId) -> Result<(Vec<Shard>, bool), Wo
     for other in shards(view, shard.tenant_id, std::slice::from_ref(&shard.stream))? {
         // Dead letters outlive a deleted Bronze table.
         let last = RecordAddress { shard: other.id, offset: other.next_offset.saturating_sub(1) };
-        let is_same = connector(&other)?.is_some_and(|c| c.key_scope() == files_connector.key_scope());
+        let is_same =
+            connector(&other)?.is_some_and(|c| c.key_scope() == files_connector.key_scope());
         if is_same && view.find_commit(last)?.is_some() {
             related_shards.push(other);
         }
@@ -342,10 +345,13 @@ pub async fn corrected(
     offsets: &BTreeSet<u64>,
 ) -> Result<BTreeSet<u64>, WorkError> {
     let (all, is_upload) = same_source(&services.catalog.view(), shard)?;
-    let Some(source_shard) = all.iter().find(|listed| listed.id == shard) else { return Ok(BTreeSet::new()) };
+    let Some(source_shard) = all.iter().find(|listed| listed.id == shard) else {
+        return Ok(BTreeSet::new());
+    };
     let first = services.catalog.view().first_retained(shard)?;
     let retained = offsets.range(first..).copied().collect();
-    let mut search = Search { is_upload, key: key_field(services, source_shard)?, ..Search::default() };
+    let mut search =
+        Search { is_upload, key: key_field(services, source_shard)?, ..Search::default() };
     search.index(services, source_shard, &retained).await?;
     for other in &all {
         for window in search.windows(services, shard, other)? {

@@ -182,7 +182,8 @@ impl Selection {
         let add = |address: RecordAddress, key: &str| {
             let Some(file) = file_of(key).filter(|file| *file != last) else { return };
             file.clone_into(&mut last);
-            let first = load.shards().get(&address.shard).and_then(|offsets| offsets.ranges().next());
+            let first =
+                load.shards().get(&address.shard).and_then(|offsets| offsets.ranges().next());
             self.versions.extend(first.map(|first| (last.clone(), (address.shard, first.start))));
         };
         texts(services, &readable, "_source_key", add).await

@@ -277,7 +277,8 @@ fn commits(
     watermark: CommitSeq,
 ) -> Result<(Vec<BronzeCommit>, Option<CommitSeq>), WorkError> {
     let commits = services.catalog.view().between::<BronzeCommits>(&from, &watermark, PAGE)?;
-    let next = commits.last().filter(|_| commits.len() == PAGE).map(|(seq, _)| CommitSeq(seq.0 + 1));
+    let next =
+        commits.last().filter(|_| commits.len() == PAGE).map(|(seq, _)| CommitSeq(seq.0 + 1));
     Ok((commits.into_iter().map(|(_, c)| c).filter(|c| feeds(c, table)).collect(), next))
 }
 

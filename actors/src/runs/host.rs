@@ -165,9 +165,11 @@ impl SourceHost for NodeHost {
         stream: &str,
         shard: &str,
     ) -> Result<Option<SourcePosition>, SourceError> {
-        let stored_shard = self.stored_shards(stream)?.into_iter().find(|stored| stored.key == shard);
+        let stored_shard =
+            self.stored_shards(stream)?.into_iter().find(|stored| stored.key == shard);
         let Some(stored_shard) = stored_shard else { return Ok(None) };
-        let mut shards = self.catalog.view().replaced_shards(stored_shard.id).map_err(read_error)?;
+        let mut shards =
+            self.catalog.view().replaced_shards(stored_shard.id).map_err(read_error)?;
         shards.sort_unstable_by_key(|shard| shard.id.0);
         shards.push(stored_shard);
         Ok(shards.into_iter().rev().find_map(|shard| shard.position.or(shard.former_position)))

@@ -78,7 +78,8 @@ impl LiveKeys {
             }
         }
         if let Some(only) = request.only {
-            shard_ids.extend(view.replaced_shards(only)?.iter().map(|shard| shard.id).chain([only]));
+            shard_ids
+                .extend(view.replaced_shards(only)?.iter().map(|shard| shard.id).chain([only]));
         }
         Ok(Self {
             catalog: catalog.clone(),
@@ -101,7 +102,8 @@ impl LiveKeys {
     pub fn include_loads(&mut self) -> Result<()> {
         let feeds = self.catalog.view().feeds(self.connector.0, &self.stream)?;
         let is_load = feeds.iter().any(|of| of.is_loaded() && of.connector.id == self.connector.1);
-        self.shard_ids.extend(feeds.iter().filter(|of| is_load || of.is_loaded()).map(|of| of.shard.id));
+        self.shard_ids
+            .extend(feeds.iter().filter(|of| is_load || of.is_loaded()).map(|of| of.shard.id));
         Ok(())
     }
 
@@ -122,7 +124,9 @@ impl LiveKeys {
                 for (row, key) in batch["source_key"].as_string::<i32>().iter().enumerate() {
                     let shard = ShardId(shards.value(row) as u64);
                     let address = RecordAddress { shard, offset: offsets.value(row) as u64 };
-                    if let Some(key) = key.filter(|k| !k.is_empty() && self.shard_ids.contains(&shard)) {
+                    if let Some(key) =
+                        key.filter(|k| !k.is_empty() && self.shard_ids.contains(&shard))
+                    {
                         let last = last_rejected.entry(key.to_owned()).or_insert(address);
                         *last = address.max(*last);
                     }
@@ -205,7 +209,8 @@ impl LiveKeys {
             let shards = column("address_shard")?.as_primitive::<Int64Type>();
             for (key, shard) in column("source_key")?.as_string::<i32>().iter().zip(shards.values())
             {
-                if let Some(key) = key.filter(|_| self.shard_ids.contains(&ShardId(*shard as u64))) {
+                if let Some(key) = key.filter(|_| self.shard_ids.contains(&ShardId(*shard as u64)))
+                {
                     visit(key, 0);
                 }
             }

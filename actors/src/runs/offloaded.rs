@@ -89,7 +89,11 @@ impl Connector for OffloadedSource {
         let discovered = self.call(|source| async move { source.discover().await }).await?;
         let names: Vec<String> = discovered.iter().map(|info| info.name.clone()).collect();
         let streams = self.names.all_in_lake(&self.catalog.view(), &names).map_err(read_error)?;
-        Ok(discovered.into_iter().zip(streams).map(|(info, name)| StreamInfo { name, ..info }).collect())
+        Ok(discovered
+            .into_iter()
+            .zip(streams)
+            .map(|(info, name)| StreamInfo { name, ..info })
+            .collect())
     }
 
     async fn estimate(&self, stream: &str) -> Option<(u64, u64)> {

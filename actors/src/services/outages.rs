@@ -428,7 +428,10 @@ mod tests {
         outages.record_failure(failing_tenant, "writing its file");
         outages.tenants.lock().get_mut(&failing_tenant).unwrap().is_reported = true;
         let reported = |viewer| outages.problem(viewer).unwrap();
-        assert!(reported(None).contains("its file") && reported(Some(failing_tenant)).contains("its file"));
+        assert!(
+            reported(None).contains("its file")
+                && reported(Some(failing_tenant)).contains("its file")
+        );
         assert_eq!(reported(Some(other)), "the lake cannot be written");
     }
 

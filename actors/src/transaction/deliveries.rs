@@ -169,7 +169,9 @@ impl Log {
         let operation = self.describe(delivery);
         let records = delivery.records();
         let load = self.operations.iter().find(|of| {
-            of.kind != OperationKind::Run && of.records == records && operation.state == State::Committed
+            of.kind != OperationKind::Run
+                && of.records == records
+                && operation.state == State::Committed
         });
         load.cloned().unwrap_or(operation)
     }

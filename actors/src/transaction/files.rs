@@ -132,7 +132,8 @@ pub fn held_records(view: &View<'_>, run: &Run) -> Result<u64, Error> {
     }
     let mut count = 0;
     for shard in view.shards(run.tenant_id, run.connector_id, &run.entity)? {
-        let held_deliveries = held_in(view, &shard)?.into_iter().filter(|delivery| delivery.run == run.id);
+        let held_deliveries =
+            held_in(view, &shard)?.into_iter().filter(|delivery| delivery.run == run.id);
         count += held_deliveries.map(|delivery| delivery.records().count()).sum::<u64>();
     }
     Ok(count)

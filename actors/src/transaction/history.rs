@@ -91,8 +91,10 @@ pub fn history(
             let is_withdrawn =
                 OffsetSet::from(first..end).without(&view.withdrawn(shard.id)?).is_empty();
             end = first;
-            let logged =
-                operations.iter().position(|of| of.id == run.id).map(|at| operations.swap_remove(at));
+            let logged = operations
+                .iter()
+                .position(|of| of.id == run.id)
+                .map(|at| operations.swap_remove(at));
             if logged.is_some()
                 || !is_withdrawn && view.operation_run(table.tenant_id, run.id)?.is_none()
             {
@@ -104,7 +106,8 @@ pub fn history(
     let mut held_operations = Vec::new();
     let log = Log::read(&view, table)?;
     for (age, delivery) in log.deliveries.iter().rev().enumerate() {
-        let logged = operations.iter().position(|of| of.id == delivery.id()).map(|at| operations.remove(at));
+        let logged =
+            operations.iter().position(|of| of.id == delivery.id()).map(|at| operations.remove(at));
         if delivery.question.is_some() {
             held_operations.push(log.describe(delivery));
         } else if age < limit || logged.is_some() {

@@ -142,7 +142,9 @@ pub async fn watch(services: Arc<Services>) {
             {
                 let task_services = Arc::clone(&services);
                 services.work.spawn(async move {
-                    if let Err(e) = Box::pin(conclude(&task_services, (key.0, &key.1, open.id))).await {
+                    if let Err(e) =
+                        Box::pin(conclude(&task_services, (key.0, &key.1, open.id))).await
+                    {
                         tracing::warn!(table = key.1, error = %e, "failed to end a transaction");
                     }
                     drop(turn);

@@ -193,7 +193,8 @@ async fn reinstate_deliveries(services: &Services, all: Vec<Delivery>) -> Result
         for delivery in of_shard {
             let offsets = delivery.offsets.without(&(shard.next_offset..u64::MAX).into());
             let mut recovered = Delivery { offsets, ..delivery.clone() };
-            let stored_delivery = services.catalog.view().get::<Deliveries>(&(shard.id, delivery.number))?;
+            let stored_delivery =
+                services.catalog.view().get::<Deliveries>(&(shard.id, delivery.number))?;
             if let Some(stored_delivery) = &stored_delivery {
                 // Its last part may be only in Bronze.
                 recovered.extend(stored_delivery);
@@ -286,9 +287,11 @@ async fn reinstate_table(
     }
     // Deliveries may have been held since the last operation.
     let deliveries = services.catalog.view().deliveries_to(table)?;
-    let is_held = |delivery: &&Delivery| delivery.is_pending() && log.iter().all(|of| of.id != delivery.id());
+    let is_held =
+        |delivery: &&Delivery| delivery.is_pending() && log.iter().all(|of| of.id != delivery.id());
     let held_deliveries = deliveries.iter().filter(is_held);
-    let withdrawn = held_deliveries.fold(withdrawn.with(&failed), |all, delivery| all.with(&delivery.records()));
+    let withdrawn = held_deliveries
+        .fold(withdrawn.with(&failed), |all, delivery| all.with(&delivery.records()));
     let pack = pack.filter(|hash| Some(hash) != table.pack.as_ref());
     let is_revised = withdrawn != before || pack.is_some() || log.iter().any(|of| of.reversed > 0);
     for operation in log {

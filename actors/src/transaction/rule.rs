@@ -34,7 +34,10 @@ pub async fn settle(
             return tx.finish().await;
         };
         if last.replace(held_file.id()) == Some(held_file.id()) {
-            return Err(conflict(format!("{} is still being read; try again", held_file.file.name)));
+            return Err(conflict(format!(
+                "{} is still being read; try again",
+                held_file.file.name
+            )));
         }
         let planned = match replaced {
             Some(records) => Box::pin(Undo::release(tx, held_file, records)).await?,
@@ -159,7 +162,8 @@ async fn slice_of(
     let questions = || parts.iter().filter_map(|part| part.question.as_ref());
     let replaced = match slice {
         Slice::Table => {
-            let is_later = |old: &&Delivered| export_records.without(&old.records) == export_records;
+            let is_later =
+                |old: &&Delivered| export_records.without(&old.records) == export_records;
             let mut later = ledger.later(&file.path).into_iter().filter(is_later);
             let mut next = ledger.all().iter().skip_while(|old| !is_file(old)).filter(is_later);
             let is_outdated = later.any(|old| !old.is_withdrawn && old.arrived < file.arrived)
@@ -169,14 +173,17 @@ async fn slice_of(
         Slice::Column(_) => {
             // The parts that are already applied have the same values.
             let applied = union(parts.iter().copied().filter(|part| !part.is_withdrawn));
-            let all = slices::replaced_by_held(services, table, slice, file, export_records).await?;
+            let all =
+                slices::replaced_by_held(services, table, slice, file, export_records).await?;
             return Ok(Some(all.without(&applied)));
         }
         // Only Bronze has the records of the files that have left the ledger.
         Slice::Folder
             if questions().all(|asked| asked.corrects.is_empty() && asked.likely == "folder") =>
         {
-            let all = slices::replaced_by_held(services, table, slice, file, export_records.clone()).await?;
+            let all =
+                slices::replaced_by_held(services, table, slice, file, export_records.clone())
+                    .await?;
             all.without(&all.without(&before))
         }
         Slice::Folder => questions().fold(versions, |all, asked| all.with(&asked.corrects)),

@@ -74,7 +74,11 @@ impl Collected {
 /// Returns the name of the column with an ID.
 fn column_name(table: &Table, id: i32) -> Result<Option<String>, Error> {
     let schema = decode_schema(&table.name, &table.schema_ipc)?;
-    Ok(schema.fields().iter().find(|field| id_of(field) == Some(id)).map(|field| field.name().clone()))
+    Ok(schema
+        .fields()
+        .iter()
+        .find(|field| id_of(field) == Some(id))
+        .map(|field| field.name().clone()))
 }
 
 /// Returns the slice that consists of a column's values.
@@ -142,7 +146,8 @@ impl Comparison<'_> {
         shard: ShardId,
         output: &'o PipelineOutput,
     ) -> impl Iterator<Item = (RecordAddress, &'o EntityBatch, usize)> + 'o {
-        let table_batches = output.entities.iter().filter(|batch| batch.entity == self.table.subject);
+        let table_batches =
+            output.entities.iter().filter(|batch| batch.entity == self.table.subject);
         table_batches.flat_map(move |batch| {
             let offsets = batch.rows["_address_offset"].as_primitive::<Int64Type>().values();
             let row = move |(row, offset): (usize, &i64)| {
@@ -236,7 +241,8 @@ async fn replaced_by(
         }
         let connector_records = view.records_of(table, connector.id)?;
         // The names in an upload have no folders.
-        let shards = connector_records.shards().keys().copied().filter(|_| !connector.reads_uploads());
+        let shards =
+            connector_records.shards().keys().copied().filter(|_| !connector.reads_uploads());
         let in_effect =
             view.scope_records(table, &connector)?.without(&view.withdrawn_from(table)?);
         (shard.stream.clone(), view.key_scope(&shard)?, in_effect, Vec::from_iter(shards))
@@ -303,7 +309,9 @@ pub(super) async fn boundary(
 pub(super) fn settles(table: &Table, new: &Delivery, held_file: &Delivery) -> bool {
     let both = new.file.export.as_ref().zip(held_file.file.export.as_ref());
     let is_whole = table.export_slice() == Slice::Table;
-    both.is_some_and(|(new, held_export)| is_whole || share_series(&new.series, &held_export.series))
+    both.is_some_and(|(new, held_export)| {
+        is_whole || share_series(&new.series, &held_export.series)
+    })
 }
 
 /// Returns whether an operation is a load of exports.

@@ -187,7 +187,8 @@ pub(super) fn check_order(
     let withdrawn = view.withdrawn_from(table)?;
     for later in view.operations(table.id) {
         let later = later?;
-        let covers = operation.kind == Kind::Replace || operation_records.without(&later.boundary) != *operation_records;
+        let covers = operation.kind == Kind::Replace
+            || operation_records.without(&later.boundary) != *operation_records;
         if later.is_boundary() && later.number > operation.number && covers {
             return Err(conflict(format!(
                 "{} has replaced the rows of {summary}; undo that first",
@@ -205,7 +206,10 @@ pub(super) fn check_order(
             )));
         }
         let is_sliced = later.state == State::Committed && has_exports(&later);
-        if is_sliced && later.id != id && operation_records.without(&later.boundary) != *operation_records {
+        if is_sliced
+            && later.id != id
+            && operation_records.without(&later.boundary) != *operation_records
+        {
             return Err(conflict(format!(
                 "load {} has replaced the rows of {summary}; undo that first",
                 later.summary
@@ -266,7 +270,9 @@ pub(super) fn check_order(
         if operation_records.without(&withdrawn).is_empty() {
             return Err(conflict(format!("the records of {summary} are already withdrawn")));
         }
-    } else if operation.state == State::Committed && operation_records.without(&withdrawn) != *operation_records {
+    } else if operation.state == State::Committed
+        && operation_records.without(&withdrawn) != *operation_records
+    {
         return Err(conflict(format!(
             "the records of {summary} were already withdrawn through another table"
         )));
@@ -301,7 +307,8 @@ pub(super) fn check_order(
         run.ledger.is_empty() || run.ledger.values().any(|of| of.outcomes.deleted > 0);
     let has_deleted = delivery.as_ref().map_or(has_deleted, |of| of.deletes);
     for shard in view.shards(table.tenant_id, run.connector_id, &run.entity)? {
-        let Some(range) = operation_records.shards().get(&shard.id).and_then(|offsets| offsets.ranges().last())
+        let Some(range) =
+            operation_records.shards().get(&shard.id).and_then(|offsets| offsets.ranges().last())
         else {
             continue;
         };

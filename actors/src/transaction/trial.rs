@@ -284,7 +284,8 @@ impl Trial {
         let (rebuilt, _) = Box::pin(self.rebuild.finish()).await?;
         let table = self.table.as_ref();
         let context = &self.context;
-        let (changes, _) = differences(table, context, (&self.live, &rebuilt), None, context).await?;
+        let (changes, _) =
+            differences(table, context, (&self.live, &rebuilt), None, context).await?;
         Ok(changes.effect(rebuilt.live_rows))
     }
 }

@@ -135,7 +135,8 @@ impl Undo {
     /// Plans to apply a held or staged delivery as it would have been without its fault.
     async fn accept(tx: Transaction, held_file: Delivery) -> Result<Self, Error> {
         let table = tx.state()?.0;
-        let slice = slices::boundary(&tx.services, &table, &held_file, held_file.question.is_some());
+        let slice =
+            slices::boundary(&tx.services, &table, &held_file, held_file.question.is_some());
         let replaced = match (Box::pin(slice).await?, &held_file.question) {
             (Some(records), _) => records,
             (None, Some(asked)) if asked.is_settled() => asked.corrects.clone(),
@@ -292,7 +293,9 @@ pub(super) async fn store_for(
     let name = pack.name().to_owned();
     let stored_pack = services.catalog.view().get::<Packs>(&hash)?;
     let owners = [table.tenant_id, services.cluster.system_tenant];
-    if stored_pack.is_none_or(|stored_pack| owners.iter().all(|owner| !stored_pack.tenants.contains(owner))) {
+    if stored_pack
+        .is_none_or(|stored_pack| owners.iter().all(|owner| !stored_pack.tenants.contains(owner)))
+    {
         let files = files.into_iter().map(|(path, content)| PackFile { path, content }).collect();
         let record = records::Pack {
             hash,

@@ -242,11 +242,13 @@ pub(crate) fn location_in(message: &str) -> Option<(usize, usize)> {
 
 impl From<Error> for SqlError {
     fn from(e: Error) -> Self {
-        if let Some(state) = e.reason.as_ref().and_then(|reason| SqlState::of_session(&reason.name)) {
+        if let Some(state) = e.reason.as_ref().and_then(|reason| SqlState::of_session(&reason.name))
+        {
             return state.error(e.message);
         }
         let text = e.message.to_lowercase();
-        let by_phrase = PHRASES.iter().find(|(all, _)| all.iter().all(|phrase| text.contains(phrase)));
+        let by_phrase =
+            PHRASES.iter().find(|(all, _)| all.iter().all(|phrase| text.contains(phrase)));
         let by_reason = REASONS.iter().find(|(reason, _)| e.is(reason)).map(|(_, state)| *state);
         let refine = |general| by_reason.or(by_phrase.map(|(_, state)| *state)).unwrap_or(general);
         let state = match e.code {

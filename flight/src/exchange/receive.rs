@@ -179,7 +179,10 @@ fn payloads(messages: Vec<FlightData>, batches: usize) -> Result<(Vec<Pages>, Co
             FrameMetadata::Committed { seq } => commit_seq = Some(seq),
         }
     }
-    Ok((pages, commit_seq.ok_or_else(|| Status::aborted("the transferred rows were not committed"))?))
+    Ok((
+        pages,
+        commit_seq.ok_or_else(|| Status::aborted("the transferred rows were not committed"))?,
+    ))
 }
 
 /// A transfer whose header has been received.

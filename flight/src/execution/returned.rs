@@ -62,7 +62,8 @@ impl ReturnedRows {
         let id = Uuid::new_v4();
         let mut all = self.0.lock();
         let of_tenant = all.iter().filter(|entry| entry.tenant == tenant);
-        let mut excess = of_tenant.fold(bytes, |sum, entry| sum + entry.bytes).saturating_sub(KEPT_BYTES);
+        let mut excess =
+            of_tenant.fold(bytes, |sum, entry| sum + entry.bytes).saturating_sub(KEPT_BYTES);
         all.retain(|entry| {
             let stays = entry.tenant != tenant || excess == 0;
             excess = if stays { excess } else { excess.saturating_sub(entry.bytes) };

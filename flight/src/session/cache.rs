@@ -70,14 +70,17 @@ impl Sessions {
         tenant_entries.retain(|_, entry| entry.is_live());
         let is_complete = |copy| copy == ClientCopy::Complete;
         loop {
-            let alike = tenant_entries.iter().filter(|(_, cached)| is_complete(cached.copy) == is_complete(copy));
+            let alike = tenant_entries
+                .iter()
+                .filter(|(_, cached)| is_complete(cached.copy) == is_complete(copy));
             let oldest = alike.clone().min_by_key(|(_, entry)| entry.used).map(|(key, _)| *key);
             match oldest.filter(|_| alike.count() >= MAX_SESSIONS) {
                 Some(oldest) => tenant_entries.remove(&oldest),
                 None => break,
             };
         }
-        tenant_entries.insert(key, Entry { session: Arc::clone(&caller.state), copy, used: Instant::now() });
+        tenant_entries
+            .insert(key, Entry { session: Arc::clone(&caller.state), copy, used: Instant::now() });
         Arc::clone(&caller.state)
     }
 

@@ -193,7 +193,10 @@ impl Options {
                 });
                 self.settings_set(
                     setting.name,
-                    value.map(|v| setting.validate(&v)).transpose().map_err(SetOptionError::Value)?,
+                    value
+                        .map(|v| setting.validate(&v))
+                        .transpose()
+                        .map_err(SetOptionError::Value)?,
                 )?;
             }
         }

@@ -33,8 +33,10 @@ fn is_postgres(name: &str) -> bool {
 
 /// Returns the option after `SHOW`, unless the engine shows it.
 pub(super) fn shown(rest: &str) -> Option<String> {
-    Some(name(rest))
-        .filter(|setting_name| is_custom(setting_name) || NAMES.contains(&setting_name.as_str()) && !is_postgres(setting_name))
+    Some(name(rest)).filter(|setting_name| {
+        is_custom(setting_name)
+            || NAMES.contains(&setting_name.as_str()) && !is_postgres(setting_name)
+    })
 }
 
 pub(super) fn reset(rest: &str) -> Assignment {
@@ -126,8 +128,9 @@ pub(crate) fn modes(text: &str) -> Result<Modes, Error> {
                 ("not deferrable", modes),
                 ("deferrable", modes),
             ];
-            let matched =
-                mode_phrases.into_iter().find_map(|(words, new)| Some((strip_word(rest, words)?, new)));
+            let matched = mode_phrases
+                .into_iter()
+                .find_map(|(words, new)| Some((strip_word(rest, words)?, new)));
             (rest, modes) =
                 matched.ok_or_else(|| invalid(format!("invalid transaction mode {rest:?}")))?;
         }

@@ -45,7 +45,10 @@ pub(super) fn is_adbc<T>(r: &Request<T>) -> bool {
 impl FlightState {
     /// Returns the caller in the transaction with this ID, or in a stand-in that can only read.
     fn join(&self, caller: &Caller, id: TransactionId) -> Caller {
-        let open = self.transactions.find(caller, id.series).filter(|transaction| transaction.id() == Some(id));
+        let open = self
+            .transactions
+            .find(caller, id.series)
+            .filter(|transaction| transaction.id() == Some(id));
         let stand_in = || Transaction::beside(&caller.state.transaction, Origin::Unknown(id));
         Caller { transaction: open.unwrap_or_else(stand_in), ..caller.clone() }
     }

@@ -87,7 +87,8 @@ impl Base {
         let missing = || not_found("the saved item");
         let (owner, random) = id.rsplit_once('-').ok_or_else(missing)?;
         let key: BookmarkKey = (tenant, owner.parse().map_err(|_| missing())?, random.to_owned());
-        let bookmark = self.services().catalog.view().get::<Bookmarks>(&key)?.ok_or_else(missing)?;
+        let bookmark =
+            self.services().catalog.view().get::<Bookmarks>(&key)?.ok_or_else(missing)?;
         Ok((key, bookmark))
     }
 

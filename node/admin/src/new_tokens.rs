@@ -88,6 +88,9 @@ mod tests {
         let of_another = make(&tokens, TenantId::generate(), now);
         let busy_tokens: Vec<String> = (0..CAPACITY).map(|_| make(&tokens, busy, now)).collect();
         let is_kept = |id: &String| tokens.find(id, now).is_some();
-        assert_eq!([&of_another, &busy_tokens[0], &busy_tokens[1]].map(is_kept), [true, false, true]);
+        assert_eq!(
+            [&of_another, &busy_tokens[0], &busy_tokens[1]].map(is_kept),
+            [true, false, true]
+        );
     }
 }

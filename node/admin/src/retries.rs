@@ -268,7 +268,8 @@ impl Retries {
         for _ in 0..MAX_ATTEMPTS {
             let end = begin.step("end");
             if catalog.previous_result(&begin)?.is_none()
-                && self.base.make(&begin, Command::NoteRequest(attempt_id.clone())).await?.id == attempt_id
+                && self.base.make(&begin, Command::NoteRequest(attempt_id.clone())).await?.id
+                    == attempt_id
             {
                 return Ok(Claim::Run(end));
             }

@@ -237,7 +237,8 @@ impl UndeleteHandler {
         sql_table: &SqlTable,
     ) -> Result<(Pack, PackReturn), Error> {
         let session = self.base.view_session(table.tenant_id)?;
-        let change = session.check_views(views, views.with_deleted(&table.name, sql_table)?).await?;
+        let change =
+            session.check_views(views, views.with_deleted(&table.name, sql_table)?).await?;
         // The command gives the table a record if the others have one.
         let stored = if views.records.is_some() { change.views.outlined() } else { change.views };
         let files = stored.files()?;

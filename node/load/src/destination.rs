@@ -98,7 +98,8 @@ fn taken(table: &str, owner: &str, accepts_files: bool) -> Error {
 /// A pack has a number after its table's name if another pack had that name.
 fn is_named_after(pack: &Pack, table: &str) -> bool {
     let numbered = pack.name().rsplit_once('_').filter(|_| pack.roots().count() == 1);
-    pack.name() == table || numbered.is_some_and(|(stem, n)| stem == table && n.parse::<u8>().is_ok())
+    pack.name() == table
+        || numbered.is_some_and(|(stem, n)| stem == table && n.parse::<u8>().is_ok())
 }
 
 /// Returns the stream that receives an entity's files.
@@ -196,16 +197,21 @@ impl Destination {
             };
             if is_taken {
                 let loads_name = to.connector_name.insert(format!("{name}-loads"));
-                to.connector =
-                    view.connector_by_name(lake.tenant, loads_name)?.filter(|c| deleted_at(c).is_none());
+                to.connector = view
+                    .connector_by_name(lake.tenant, loads_name)?
+                    .filter(|c| deleted_at(c).is_none());
             } else if to.connector.is_none() {
                 let all = view.scan::<Connectors>(&lake.tenant)?.into_iter().map(|(_, c)| c);
-                let deleted = all.filter(|c| c.name == name && deleted_at(c) > Some(table.created_at));
+                let deleted =
+                    all.filter(|c| c.name == name && deleted_at(c) > Some(table.created_at));
                 to.connector = deleted.filter(|c| c.kind == "files").max_by_key(deleted_at);
             }
             for operation in view.operations(table.id) {
-                if let Operation { state: OperationState::Committed, row_keys: Some(row_keys), .. } =
-                    operation?
+                if let Operation {
+                    state: OperationState::Committed,
+                    row_keys: Some(row_keys),
+                    ..
+                } = operation?
                 {
                     to.last_row_keys = Some(row_keys);
                     break;
@@ -358,7 +364,9 @@ impl Destination {
         };
         let settings = self.settings();
         let connector_url = settings["url"].as_str().unwrap_or("another source");
-        if connector.kind == "files" && url.map_or(connector_url.starts_with("upload:"), |url| url == connector_url) {
+        if connector.kind == "files"
+            && url.map_or(connector_url.starts_with("upload:"), |url| url == connector_url)
+        {
             return Ok(());
         }
         Err(invalid(format!("connector {} already reads {connector_url}", self.name)).advise(

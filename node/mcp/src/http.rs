@@ -125,7 +125,9 @@ fn check_headers(headers: &HeaderMap, body: &Value) -> Result<(), ErrorData> {
         }
     }
     let supported = ProtocolVersion::KNOWN_VERSIONS;
-    if version.is_some_and(|version| supported.iter().all(|supported_version| supported_version.as_str() != version)) {
+    if version.is_some_and(|version| {
+        supported.iter().all(|supported_version| supported_version.as_str() != version)
+    }) {
         let versions = json!({ "requested": version, "supported": supported });
         return Err(ErrorData::new(
             ErrorCode::UNSUPPORTED_PROTOCOL_VERSION,

@@ -273,7 +273,8 @@ mod tests {
     fn files_are_recovered_from_their_compacted_file() {
         let sources = [packed(1, 4), packed(5, 40), packed(5, 8)];
         // File 9 still exists but was compacted. File 50 was never compacted.
-        let pieces = cut([1, 2, 3, 4, 5, 6, 9, 41, 50].into_iter(), &sources, |v| v != 9 && v != 41);
+        let pieces =
+            cut([1, 2, 3, 4, 5, 6, 9, 41, 50].into_iter(), &sources, |v| v != 9 && v != 41);
         assert_eq!(
             pieces,
             [

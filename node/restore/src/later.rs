@@ -93,12 +93,14 @@ pub(super) async fn read(
             continue;
         }
         let backup_scratch = Scratch::next_to(&scratch.0.join(backup.id.to_string()))?;
-        let file = if reached.is_some() { backup_scratch.0.join("backup") } else { copy.to_owned() };
+        let file =
+            if reached.is_some() { backup_scratch.0.join("backup") } else { copy.to_owned() };
         let loaded = async {
             if reached.is_some() {
                 archive::fetch(store, &backup, &file).await?;
             }
-            let state = archive::load(file.clone(), backup_scratch.0.join("catalog"), CACHE_BYTES).await?;
+            let state =
+                archive::load(file.clone(), backup_scratch.0.join("catalog"), CACHE_BYTES).await?;
             state.attach_lake(store.clone());
             if reached.is_some() {
                 transactions.lock().catch_up(&state.view(), first)?;
@@ -173,7 +175,9 @@ fn restrictions(
     let mut commands = Vec::new();
     for ((_, token), hash) in restored.scan::<TokenIds>(&tenant)? {
         let both = [restored.get::<Tokens>(&hash)?, latest.get::<Tokens>(&hash)?];
-        if both.map(|record| record.is_some_and(|record| record.revoked_at.is_none())) == [true, false] {
+        if both.map(|record| record.is_some_and(|record| record.revoked_at.is_none()))
+            == [true, false]
+        {
             commands.push(Command::RevokeToken { tenant, token });
         }
     }

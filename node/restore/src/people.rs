@@ -61,7 +61,8 @@ pub(super) fn restrictions(
     // The last administrator can be removed only after another has been added.
     commands.append(&mut withdrawals);
     commands.extend(token_limit(restored, latest, tenant)?.map(Command::Identity));
-    let is_suspended = |record: Option<Tenant>| record.is_some_and(|record| record.status == Status::Suspended);
+    let is_suspended =
+        |record: Option<Tenant>| record.is_some_and(|record| record.status == Status::Suspended);
     if is_suspended(latest.get::<Tenants>(&tenant)?)
         && !is_suspended(restored.get::<Tenants>(&tenant)?)
     {

@@ -155,7 +155,13 @@ mod tests {
 
     const EPOCH: u64 = (1 << 40) | 5;
 
-    fn unreferenced(shard: u64, first: u64, end: u64, written_at: i64, run: u128) -> UnreferencedFile {
+    fn unreferenced(
+        shard: u64,
+        first: u64,
+        end: u64,
+        written_at: i64,
+        run: u128,
+    ) -> UnreferencedFile {
         let id = Uuid::from_u128;
         let footer = Footer {
             cluster: ClusterId(id(1)),
@@ -242,7 +248,8 @@ mod tests {
 
     #[test]
     fn earlier_parts_use_the_position_of_a_later_part() {
-        let mut files = [unreferenced(1, 0, 4, 1, 1), unreferenced(1, 4, 6, 2, 1), unreferenced(1, 6, 7, 3, 1)];
+        let mut files =
+            [unreferenced(1, 0, 4, 1, 1), unreferenced(1, 4, 6, 2, 1), unreferenced(1, 6, 7, 3, 1)];
         files[0].footer.next = None;
         let positions = |files: &[UnreferencedFile]| {
             plan(files, at_zero).steps.into_iter().map(|s| s.position.0).collect::<Vec<_>>()

@@ -37,7 +37,8 @@ impl Pinned {
         if pack.name == PinViews::PACK {
             let mut views = Views::parse(&pack.contents())?.unwrap_or_default();
             if let Some(versions) = view.get::<TableRecordVersions>(&tenant)? {
-                let stored = view.scan::<TableRecords>(&tenant)?.into_iter().map(|(_, table)| table);
+                let stored =
+                    view.scan::<TableRecords>(&tenant)?.into_iter().map(|(_, table)| table);
                 views = views.with_records(Records::parse(versions, stored, None)?);
             }
             definitions = views.definitions();
@@ -85,8 +86,9 @@ impl Relations {
             }
         }
         // The rules under a name stay current only if its relation was dropped, not renamed.
-        self.definitions
-            .retain(|name, _| rules.vacated.get(name).is_some_and(|vacated| vacated.renamed_to.is_none()));
+        self.definitions.retain(|name, _| {
+            rules.vacated.get(name).is_some_and(|vacated| vacated.renamed_to.is_none())
+        });
         let mut pinned = Vec::from_iter(self.pinned.values());
         pinned.sort_by_key(|pin| !Pack::BUILTIN.contains(&pin.pack.name.as_str()));
         self.definitions.extend(pinned.iter().flat_map(|pin| pin.definitions.clone()));
@@ -132,9 +134,15 @@ impl LaterRules {
             let Some(record) = catalog.view().get::<Tenants>(&tenant)? else { continue };
             // The saved rules of a deleted table lack the later restrictions.
             let deleted = catalog.view().deleted_tables(tenant)?;
-            for deleted_table in deleted.iter().filter(|deleted_table| !deleted_table.rules.grants.is_empty()) {
+            for deleted_table in
+                deleted.iter().filter(|deleted_table| !deleted_table.rules.grants.is_empty())
+            {
                 let on = Securable::Schema(deleted_table.address().0.to_owned());
-                let all = deleted_table.rules.grants.iter().map(|of| Grant { on: on.clone(), ..of.clone() });
+                let all = deleted_table
+                    .rules
+                    .grants
+                    .iter()
+                    .map(|of| Grant { on: on.clone(), ..of.clone() });
                 let revoke = GrantCommand::RevokeOnDeleted(all.map(Revocation::InSchema).collect());
                 catalog.propose("restore", Command::Grants(tenant, revoke)).await?;
                 let slug = &record.slug;
@@ -155,7 +163,9 @@ impl LaterRules {
                     rules.forget(&grantee);
                 }
             }
-            notes.extend(merge_notes.iter().map(|note| format!("in tenant {}, {note}", record.slug)));
+            notes.extend(
+                merge_notes.iter().map(|note| format!("in tenant {}, {note}", record.slug)),
+            );
             if rules != *restored.rules {
                 let action = "keep the restrictions since the backup".to_owned();
                 catalog
@@ -249,12 +259,15 @@ impl<'a> Merger<'a> {
         let latest = self.latest;
         for (id, restored_table) in &restored.tables {
             let Some(last) = latest.tables.get(id) else { continue };
-            let [name, known_as] = [restored_table, last].map(|of| format!("silver.{}", of.table.name));
+            let [name, known_as] =
+                [restored_table, last].map(|of| format!("silver.{}", of.table.name));
             self.limit(&securable(&name), &last.rules, &securable(&known_as));
             let both =
                 [restored.rules.row_security.get(&name), last.rules.row_security.get(&known_as)];
             self.rules.row_security.remove(&name);
-            if let Some(security) = both.into_iter().flatten().max_by_key(|security| security.is_enabled) {
+            if let Some(security) =
+                both.into_iter().flatten().max_by_key(|security| security.is_enabled)
+            {
                 let restricted = security.policies.values().filter(|policy| policy.is_restrictive);
                 let is_gone = |to: &Grantee| matches!(to, Grantee::Group(group) if !latest.rules.groups.contains_key(group));
                 if restricted.flat_map(|policy| &policy.to).any(is_gone) {
@@ -263,12 +276,21 @@ impl<'a> Merger<'a> {
                 self.rules.row_security.insert(name, security.clone());
             }
             let mut masks = BTreeSet::new();
-            if let Some((new, old)) =
-                last.pack.as_ref().zip(restored_table.pack.as_ref()).filter(|(new, old)| new.hash != old.hash)
+            if let Some((new, old)) = last
+                .pack
+                .as_ref()
+                .zip(restored_table.pack.as_ref())
+                .filter(|(new, old)| new.hash != old.hash)
             {
                 ColumnMask::keep(&mut masks, new, old, &[&restored_table.table]);
             }
-            masks.extend(last.rules.masks.iter().filter(|mask| mask.concerns(&restored_table.table)).cloned());
+            masks.extend(
+                last.rules
+                    .masks
+                    .iter()
+                    .filter(|mask| mask.concerns(&restored_table.table))
+                    .cloned(),
+            );
             self.rules.masks.append(&mut masks);
         }
     }
@@ -276,8 +298,11 @@ impl<'a> Merger<'a> {
     /// Takes back the later changes of row security that can only have admitted more rows.
     fn discard_policies(&mut self) {
         let restored = self.restored;
-        for (table, old) in restored.rules.row_security.iter().filter(|(_, security)| security.is_enabled) {
-            let Some(security) = self.rules.row_security.get_mut(table).filter(|security| security.is_enabled)
+        for (table, old) in
+            restored.rules.row_security.iter().filter(|(_, security)| security.is_enabled)
+        {
+            let Some(security) =
+                self.rules.row_security.get_mut(table).filter(|security| security.is_enabled)
             else {
                 // Enabling it on a mart would lift the refusal that the policies of an input cause.
                 self.withhold(table, "its row security was disabled after the backup");
@@ -288,7 +313,8 @@ impl<'a> Merger<'a> {
                     "review the policies of {table}, which changed after the backup"
                 ));
             }
-            security.policies
+            security
+                .policies
                 .retain(|name, policy| policy.is_restrictive || old.policies.contains_key(name));
             for (name, policy) in old.policies.iter().filter(|(_, policy)| policy.is_restrictive) {
                 security.policies.entry(name.clone()).or_insert_with(|| policy.clone());
@@ -324,13 +350,16 @@ impl<'a> Merger<'a> {
         let rules = self.rules.clone();
         for (name, group) in &mut self.rules.groups {
             let within = rules.memberships(&Grantee::Group(name.clone()));
-            let mut policies = rules.row_security.values().flat_map(|security| security.policies.values());
+            let mut policies =
+                rules.row_security.values().flat_map(|security| security.policies.values());
             let may_restrict = policies.any(|policy| {
                 policy.is_restrictive && !policy.to.is_disjoint(&within)
                     || policy.condition.to_lowercase().contains("pg_has_role")
             });
             let earlier = self.restored.rules.groups.get(name);
-            let kept = earlier.map(|earlier_group| &earlier_group.members & &group.members).unwrap_or_default();
+            let kept = earlier
+                .map(|earlier_group| &earlier_group.members & &group.members)
+                .unwrap_or_default();
             if !may_restrict {
                 group.members = kept;
             } else if kept != group.members {

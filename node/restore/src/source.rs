@@ -45,7 +45,8 @@ pub(super) async fn from_store(
         let ids = BTreeSet::from_iter(damaged.map(|(id, _)| *id).chain(listing.unfinished));
         for id in ids.into_iter().rev() {
             archive::fetch_parts(store, id, copy).await?;
-            let described = describe(copy, &id.to_string()).await.map(|described| Backup { id, ..described });
+            let described =
+                describe(copy, &id.to_string()).await.map(|described| Backup { id, ..described });
             if let Some(backup) = described.ok().filter(is_enough) {
                 let record = Key::Backup { backup: id, part: None };
                 passed_over.push(format!("record {record}, which is lost; its parts were used"));

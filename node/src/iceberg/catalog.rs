@@ -91,7 +91,8 @@ impl RestCatalog {
         let body = match route {
             Route::Config { warehouse: Some(name) } if name != caller.tenant_slug => {
                 let warehouse = &caller.tenant_slug;
-                let message = format!("warehouse {name:?} does not exist; this token's is {warehouse:?}");
+                let message =
+                    format!("warehouse {name:?} does not exist; this token's is {warehouse:?}");
                 return Err(Failure::missing("NoSuchWarehouseException", message));
             }
             Route::Config { .. } => {

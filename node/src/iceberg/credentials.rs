@@ -129,9 +129,18 @@ impl ReaderRole {
     }
 
     async fn client(&self) -> Result<aws_sdk_sts::Client, Error> {
-        let node_credentials =
-            self.node_provider.get_credential().await.map_err(|_| failed("the node has no credentials"))?;
-        let node_credentials = Credentials::new(&node_credentials.key_id, &node_credentials.secret_key, node_credentials.token.clone(), None, "node");
+        let node_credentials = self
+            .node_provider
+            .get_credential()
+            .await
+            .map_err(|_| failed("the node has no credentials"))?;
+        let node_credentials = Credentials::new(
+            &node_credentials.key_id,
+            &node_credentials.secret_key,
+            node_credentials.token.clone(),
+            None,
+            "node",
+        );
         let mut config = aws_sdk_sts::Config::builder()
             .behavior_version(BehaviorVersion::latest())
             .region(Region::new(self.region.clone()))

@@ -33,7 +33,8 @@ impl Host for ErasureHost {
     #[boxed]
     async fn backups(&self) -> Result<Vec<KeptBackup>, Error> {
         let all = self.backups.list().await?.backups;
-        let held_until = self.services.catalog.view().cluster()?.and_then(|cluster| cluster.held_until);
+        let held_until =
+            self.services.catalog.view().cluster()?.and_then(|cluster| cluster.held_until);
         let every = i64::try_from(self.backup_every.as_micros()).unwrap_or(i64::MAX);
         let kept = all.into_iter().zip(0u64..).map(|(backup, newer)| {
             let rounds = i64::try_from(self.backups_kept.saturating_sub(newer)).unwrap_or(i64::MAX);

@@ -90,7 +90,10 @@ pub fn appended_rows_stay(view: &View<'_>) -> Result<()> {
         if file_rows != table.rows {
             return Err(broken(
                 "1",
-                format!("the files of {} hold {file_rows} rows, expected {}", table.name, table.rows),
+                format!(
+                    "the files of {} hold {file_rows} rows, expected {}",
+                    table.name, table.rows
+                ),
             ));
         }
     }

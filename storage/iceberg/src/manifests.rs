@@ -120,7 +120,8 @@ impl Writer<'_> {
             let mut data = Vec::new();
             let mut deletes = Vec::new();
             for files in group.files.chunks(CONCURRENCY) {
-                let reads: Vec<_> = files.iter().map(|file| self.entries(file, &previous_entries)).collect();
+                let reads: Vec<_> =
+                    files.iter().map(|file| self.entries(file, &previous_entries)).collect();
                 for (file, deleted) in try_join_all(reads).await? {
                     data.push(file);
                     deletes.extend(deleted);
@@ -144,7 +145,8 @@ impl Writer<'_> {
         previous_entries.retain(|_, Entry { file, .. }| {
             !purge && (*file.partition() != partition || !live.contains(file.file_path()))
         });
-        let (data, deletes): (Vec<_>, Vec<_>) = previous_entries.into_values().partition(Entry::is_data);
+        let (data, deletes): (Vec<_>, Vec<_>) =
+            previous_entries.into_values().partition(Entry::is_data);
         for (last, removed, kind) in [(last_data, data, "data"), (last_deletes, deletes, "deletes")]
         {
             if last.is_some() || !removed.is_empty() {

@@ -118,7 +118,10 @@ pub fn check(
     let (pack_faults, others): (Vec<Fault>, Vec<Fault>) =
         merged.faults.into_iter().partition(|fault| fault.origin.pack == name);
     if !pack_faults.is_empty() || others.is_empty() {
-        return Ok(pack_faults.into_iter().map(|fault| fault.origin.fault(fault.message)).collect());
+        return Ok(pack_faults
+            .into_iter()
+            .map(|fault| fault.origin.fault(fault.message))
+            .collect());
     }
     let before = for_tenant(view, tenant)?;
     let is_new = |fault: &&Fault| before.faults.iter().all(|f| f.origin.pack != fault.origin.pack);

@@ -67,7 +67,8 @@ impl Tokens<'_> {
         let mut begin = range.start;
         for (at, matched) in self.text[range.clone()].match_indices(separator.as_str()) {
             // Split before a heading but after a full stop.
-            let place = range.start + at + if matched.starts_with('\n') { 0 } else { matched.len() };
+            let place =
+                range.start + at + if matched.starts_with('\n') { 0 } else { matched.len() };
             if place > begin {
                 self.cut(begin..place, others, limit, out);
                 begin = place;

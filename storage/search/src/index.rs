@@ -185,7 +185,8 @@ impl Index {
             cosines.insert((segment, at), Some(cosine));
         }
         for (_, segment, at) in self.best(ranking::by_keywords(&matches), depth) {
-            let stored = self.vectors.of_text(self.segments[segment as usize].0.texts[at as usize])?;
+            let stored =
+                self.vectors.of_text(self.segments[segment as usize].0.texts[at as usize])?;
             cosines.insert((segment, at), stored.map(|stored| dot(vector, &stored)));
         }
         let matches: HashMap<_, _> = matches.into_iter().map(|c| (c.place, c)).collect();

@@ -89,7 +89,8 @@ impl Verified {
         let span = sums.widen(&range);
         options.range = Some(GetRange::Bounded(span.clone()));
         let damaged = |why: String| failed(discard(&self.copy.dir, why));
-        let response = self.inner.get_opts(file, options).await.map_err(|e| damaged(e.to_string()))?;
+        let response =
+            self.inner.get_opts(file, options).await.map_err(|e| damaged(e.to_string()))?;
         let meta = response.meta.clone();
         let bytes = response.bytes().await.map_err(|e| damaged(e.to_string()))?;
         if meta.size != sums.length() || bytes.len() as u64 != span.end - span.start {

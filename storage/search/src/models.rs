@@ -199,7 +199,8 @@ impl Models {
         let cell = {
             let mut recent = self.known.lock();
             let at = recent.iter().position(|(at, _)| *at == place);
-            let used = at.map_or_else(|| (place.clone(), Opened::default()), |at| recent.remove(at));
+            let used =
+                at.map_or_else(|| (place.clone(), Opened::default()), |at| recent.remove(at));
             let cell = Arc::clone(&used.1);
             recent.push(used);
             if recent.len() > MAX_CACHED {

@@ -39,7 +39,8 @@ impl RowValues {
     /// Starts to collect rows that consist of a scope, a key and the values.
     pub fn new(schema: &Schema) -> Result<Self> {
         let stored = |field: &Field| Field::new(field.name(), stored_type(field.data_type()), true);
-        let fields: Vec<Field> = schema.fields().iter().skip(2).map(|field| stored(field)).collect();
+        let fields: Vec<Field> =
+            schema.fields().iter().skip(2).map(|field| stored(field)).collect();
         let types = fields.iter().map(|field| SortField::new(field.data_type().clone()));
         let converter = RowConverter::new(types.collect())?;
         Ok(Self { fields, rows: converter.empty_rows(0, 0), converter, places: HashMap::new() })

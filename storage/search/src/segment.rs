@@ -199,7 +199,8 @@ pub async fn write(parent_dir: &Path, rows: RecordBatch) -> Result<Bytes> {
         let format = Format::of(&dataset);
         let columns = [format.column()];
         let params = format.params();
-        let indexed = dataset.create_index(&columns, IndexType::Inverted, None, &params, true).await;
+        let indexed =
+            dataset.create_index(&columns, IndexType::Inverted, None, &params, true).await;
         indexed.map_err(&to_error)?;
     }
     blocking(move || zip_directory(&place.0)).await

@@ -159,7 +159,8 @@ impl Segments {
         let mut closed: Vec<Open> = indexes.extract_if(.., |o| o.folders == open.folders).collect();
         let opened_folder = open.folders[0].clone();
         indexes.push(open);
-        while let Some(oldest) = indexes.iter().position(|other| other.folders[0] != opened_folder) {
+        while let Some(oldest) = indexes.iter().position(|other| other.folders[0] != opened_folder)
+        {
             let (memory, disk) = sizes(&indexes);
             if memory <= self.memory.1 && disk <= DISK && indexes.len() <= INDEXES {
                 break;

@@ -282,7 +282,8 @@ async fn compare_with_an_exact_scan(width: usize) {
             let mut exact = rows.iter().collect::<Vec<_>>();
             exact.sort_by(|a, b| dot(&b.1, &query).total_cmp(&dot(&a.1, &query)));
             let hits = index.find(None, Some(&query), Quota::rows(10)).await.unwrap();
-            recalled += hits.iter().filter(|hit| exact[..10].iter().any(|e| e.0 == hit.row.1)).count();
+            recalled +=
+                hits.iter().filter(|hit| exact[..10].iter().any(|e| e.0 == hit.row.1)).count();
         }
         assert!(recalled >= 198, "{recalled} of 200");
     }

@@ -147,7 +147,10 @@ impl Merged {
 }
 
 /// Calls `each` with the newest entry of every key, ascending. Readers are newest first.
-pub async fn scan_all(runs: &[RunReader], mut visit: impl FnMut(Entry) -> Result<()>) -> Result<()> {
+pub async fn scan_all(
+    runs: &[RunReader],
+    mut visit: impl FnMut(Entry) -> Result<()>,
+) -> Result<()> {
     let mut merged = Merged::open(runs).await?;
     while let Some(entry) = merged.next().await? {
         visit(entry)?;

@@ -122,7 +122,8 @@ impl NetworkPolicy {
     /// Resolves a host name to its allowed addresses.
     async fn look_up(self, name: &str) -> io::Result<Vec<IpAddr>> {
         let resolved = tokio::net::lookup_host((name, 0)).await?;
-        let allowed: Vec<IpAddr> = resolved.map(|a| a.ip()).filter(|ip| self.has(name, *ip)).collect();
+        let allowed: Vec<IpAddr> =
+            resolved.map(|a| a.ip()).filter(|ip| self.has(name, *ip)).collect();
         if allowed.is_empty() {
             return Err(io::Error::new(
                 io::ErrorKind::PermissionDenied,

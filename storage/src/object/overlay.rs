@@ -28,7 +28,11 @@ pub struct OverlayStore {
 impl OverlayStore {
     /// Creates an overlay that writes under `prefix` in the same store.
     pub fn new(lake: Arc<dyn ObjectStore>, prefix: Path) -> Self {
-        Self { scratch: PrefixStore::new(Arc::clone(&lake), prefix), lake, written: Mutex::default() }
+        Self {
+            scratch: PrefixStore::new(Arc::clone(&lake), prefix),
+            lake,
+            written: Mutex::default(),
+        }
     }
 
     fn holder(&self, location: &Path) -> &dyn ObjectStore {

@@ -154,9 +154,11 @@ impl Validator<'_> {
                         self.error("table:", why);
                     }
                     let before = k.checked_sub(1).map(|k| &lookup.steps[k].table);
-                    let joined_columns = step.on.iter().map(|(joined_column, _)| (&step.table, joined_column));
-                    let earlier_columns =
-                        step.on.iter().filter_map(|(_, earlier_column)| before.map(|table| (table, earlier_column)));
+                    let joined_columns =
+                        step.on.iter().map(|(joined_column, _)| (&step.table, joined_column));
+                    let earlier_columns = step.on.iter().filter_map(|(_, earlier_column)| {
+                        before.map(|table| (table, earlier_column))
+                    });
                     for (table, name) in joined_columns.chain(earlier_columns) {
                         match column(table, name) {
                             Some(f) if f.kind == FieldType::Text => {
@@ -308,7 +310,10 @@ entities:
                 .unwrap();
         let order = &pack.entities()[2];
         let record_field = order.of_record("region").unwrap();
-        assert_eq!((record_field.name.as_str(), record_field.display_name()), ("_record_region", "region"));
+        assert_eq!(
+            (record_field.name.as_str(), record_field.display_name()),
+            ("_record_region", "region")
+        );
         assert!(
             matches!(&record_field.source, FieldSource::Path(path, _) if path.to_string() == "$.region")
         );

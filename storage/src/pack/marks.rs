@@ -26,7 +26,8 @@ pub fn source_path(field: &FieldDef) -> Option<&Path> {
 /// Returns the paths that an entity, or another of the same stream, marks.
 pub fn marked_paths<'a>(pack: &'a Pack, target: &Entity) -> Vec<&'a Path> {
     let siblings = pack.entities().iter().filter(|other| {
-        other.table() == target.table() || other.streams().iter().any(|s| target.streams().contains(s))
+        other.table() == target.table()
+            || other.streams().iter().any(|s| target.streams().contains(s))
     });
     siblings.flat_map(Entity::fields).filter(|field| field.pii).filter_map(source_path).collect()
 }
@@ -146,7 +147,11 @@ entities:
         ] {
             let lost_fields =
                 lost(&old, &old.entities()[0], &parse(&PEOPLE.replace(from, to))?, "member");
-            assert_eq!(String::from_iter(lost_fields.iter().map(|f| f.name.as_str())), expected, "{to}");
+            assert_eq!(
+                String::from_iter(lost_fields.iter().map(|f| f.name.as_str())),
+                expected,
+                "{to}"
+            );
         }
         Ok(())
     }

@@ -200,7 +200,8 @@ impl Run {
     }
 
     fn page(&self, is_nullable: bool) -> Result<CompressedPage> {
-        let compressed = RECENT.try_get_with((self.clone(), is_nullable), || self.compress(is_nullable));
+        let compressed =
+            RECENT.try_get_with((self.clone(), is_nullable), || self.compress(is_nullable));
         let (buf, size) = compressed.map_err(|e| StorageError::corrupt("a page", e.to_string()))?;
         let page = Page::DataPage {
             buf,

@@ -152,7 +152,12 @@ impl FileReader {
                 offset_index: meta.offset_index().and_then(|i| i.get(group)?.get(*column)).cloned(),
             },
         };
-        Ok(columns.iter().zip(chunks_metadata).zip(ranges.into_iter().zip(bytes)).map(chunk).collect())
+        Ok(columns
+            .iter()
+            .zip(chunks_metadata)
+            .zip(ranges.into_iter().zip(bytes))
+            .map(chunk)
+            .collect())
     }
 
     /// Reads the rows whose `_offset` is in the range, in file order.

@@ -38,7 +38,8 @@ impl Cache {
         }
         // Memory budgets count the whole buffer of a slice, so it must not be much longer.
         let lengths = rows..=rows + rows / 4;
-        let fits = |cached: &&StringArray| lengths.contains(&cached.len()) && cached.value(0) == text;
+        let fits =
+            |cached: &&StringArray| lengths.contains(&cached.len()) && cached.value(0) == text;
         if let Some(column) = self.0.lock().iter().find(fits) {
             return column.slice(0, rows);
         }

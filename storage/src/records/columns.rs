@@ -47,7 +47,9 @@ pub(super) fn is_stored_type(kind: &DataType) -> bool {
     match kind {
         A::Boolean | A::Int64 | A::Float32 | A::Float64 | A::Date32 | A::Utf8 => true,
         A::Decimal128(precision @ 1..=38, scale @ 0..) => scale.unsigned_abs() <= *precision,
-        A::Timestamp(TimeUnit::Microsecond, zone) => zone.as_deref().is_none_or(|zone| zone == "UTC"),
+        A::Timestamp(TimeUnit::Microsecond, zone) => {
+            zone.as_deref().is_none_or(|zone| zone == "UTC")
+        }
         _ => false,
     }
 }
@@ -69,7 +71,10 @@ impl RecordColumns {
     pub fn new(members: impl IntoIterator<Item = (Field, ArrayRef)>) -> Option<Self> {
         let (fields, columns): (Vec<Field>, Vec<ArrayRef>) = members.into_iter().unzip();
         let mut names = HashSet::new();
-        if !fields.iter().all(|field| is_stored_type(field.data_type()) && names.insert(field.name())) {
+        if !fields
+            .iter()
+            .all(|field| is_stored_type(field.data_type()) && names.insert(field.name()))
+        {
             return None;
         }
         RecordBatch::try_new(Arc::new(Schema::new(fields)), columns).ok().map(Self)

@@ -119,7 +119,9 @@ pub fn with_all_digits(column: &ArrayRef) -> ArrayRef {
 /// Returns whether JSON needs no escapes for a text.
 fn is_plain(text: &[u8]) -> bool {
     // Without an early exit, the loop is vectorised.
-    !text.iter().fold(false, |needs_escape, b| needs_escape | (*b < b' ') | (*b == b'"') | (*b == b'\\'))
+    !text
+        .iter()
+        .fold(false, |needs_escape, b| needs_escape | (*b < b' ') | (*b == b'"') | (*b == b'\\'))
 }
 
 /// Returns whether the bytes are a JSON number without surrounding whitespace.

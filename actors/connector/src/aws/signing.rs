@@ -24,8 +24,13 @@ pub struct Signer {
 impl Signer {
     /// Uses the node's own credentials.
     pub fn of_node(credential: &AwsCredential, region: &str) -> Self {
-        let credentials =
-            Credentials::new(&credential.key_id, &credential.secret_key, credential.token.clone(), None, "node");
+        let credentials = Credentials::new(
+            &credential.key_id,
+            &credential.secret_key,
+            credential.token.clone(),
+            None,
+            "node",
+        );
         Self { credentials, region: region.to_owned() }
     }
 

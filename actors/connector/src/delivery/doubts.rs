@@ -317,7 +317,9 @@ impl<'a> Earlier<'a> {
     fn dated_alike(&self, old: &Delivered) -> u64 {
         let Some(date) = Dated::of(&old.path) else { return 0 };
         let is_alike = |other: &&Delivered| {
-            Dated::of(&other.path).is_some_and(|other_date| other_date.days == date.days && other_date.time == date.time)
+            Dated::of(&other.path).is_some_and(|other_date| {
+                other_date.days == date.days && other_date.time == date.time
+            })
         };
         self.files().rev().take(PARTS).filter(is_alike).map(|other| other.count).sum()
     }

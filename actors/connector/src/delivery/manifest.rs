@@ -108,8 +108,13 @@ pub fn is_in_period(path: &str) -> bool {
 fn locate<'a>(manifest_folders: &[&'a str], period: &[&'a str]) -> Vec<&'a str> {
     let last = |all: &[&str], name: &str| all.iter().rposition(|folder| *folder == name);
     let partitions = period.iter().rev().take_while(|folder| is_period(folder)).count();
-    match (last(manifest_folders, "metadata").zip(last(period, "data")), manifest_folders.split_last()) {
-        (Some((metadata, data)), _) if manifest_folders[metadata + 1..].iter().all(|folder| is_period(folder)) => {
+    match (
+        last(manifest_folders, "metadata").zip(last(period, "data")),
+        manifest_folders.split_last(),
+    ) {
+        (Some((metadata, data)), _)
+            if manifest_folders[metadata + 1..].iter().all(|folder| is_period(folder)) =>
+        {
             [&manifest_folders[..metadata], &period[data..]].concat()
         }
         // For Athena, the data is in `REPORT/year=2026/month=3` beside the manifest's folder.

@@ -151,8 +151,11 @@ impl<'a> Lineages<'a> {
             Arc::new(lineage)
         });
         // Most versions of a pack leave a mart unchanged, and need no copy of their own.
-        let lineage =
-            versions.values().find(|stored_lineage| **stored_lineage == lineage).cloned().unwrap_or(lineage);
+        let lineage = versions
+            .values()
+            .find(|stored_lineage| **stored_lineage == lineage)
+            .cloned()
+            .unwrap_or(lineage);
         versions.insert(day.build.pack.clone(), lineage.clone());
         Ok(lineage)
     }

@@ -59,7 +59,9 @@ pub(crate) async fn find(
             if day.build.is_frozen() && cleared.iter().any(|rows| *rows > 0) {
                 check_references(services, engine, &day, values, &mut gold_matches).boxed().await?;
             }
-            for (rows, cleared) in subject_rows.into_iter().zip(cleared).filter(|pair| *pair != (0, 0)) {
+            for (rows, cleared) in
+                subject_rows.into_iter().zip(cleared).filter(|pair| *pair != (0, 0))
+            {
                 let sum = gold_matches.tables.entry((table.layer, table.name.clone())).or_default();
                 sum.rows += rows;
                 sum.cleared += cleared;

@@ -28,7 +28,8 @@ fn find(catalog: &Catalog, tenant: TenantId, subject: &Subject) -> Result<Vec<Qu
     catalog.each::<PastRuns>(&tenant, |_, run| quoted_values.extend(of_run(run)))?;
     catalog.each::<RunProfiles>(&tenant, |(_, run, entity), profile| {
         let columns = profile.values.into_iter().filter(|(_, all)| all.seen.iter().any(quotes));
-        quoted_values.extend(columns.map(|(column, _)| QuotedValue::Profile(run, entity.clone(), column)));
+        quoted_values
+            .extend(columns.map(|(column, _)| QuotedValue::Profile(run, entity.clone(), column)));
     })?;
     catalog.each::<Histories>(&tenant, |(_, connector, entity), history| {
         let columns = history.values.into_iter().filter(|(_, all)| all.last.keys().any(quotes));

@@ -142,7 +142,10 @@ impl Lineage {
         for (name, from) in &self.shows {
             let earlier = from.iter().filter_map(|column| origins.get(column)).flatten();
             let all: Vec<ColumnName> = earlier.chain(from).cloned().collect();
-            origins.entry(((table.layer, table.name.clone()), name.clone())).or_default().extend(all);
+            origins
+                .entry(((table.layer, table.name.clone()), name.clone()))
+                .or_default()
+                .extend(all);
         }
     }
 

@@ -116,12 +116,16 @@ pub async fn find(
     tables.retain(|table| table.layer == Layer::Silver);
     let has_person = |table: &Table| {
         let name = stored_table(table.layer, &table.name);
-        row_matches.tables.keys().any(|(layer, table_name)| stored_table(*layer, table_name) == name)
+        row_matches
+            .tables
+            .keys()
+            .any(|(layer, table_name)| stored_table(*layer, table_name) == name)
     };
     let keys: BTreeSet<&str> = row_matches.keys.keys().map(|of| of.key.as_str()).collect();
     let mut traces = Traces { subject_values: findings.columns.clone(), ..Traces::default() };
     // Earlier releases stored IDs with the name of their column.
-    let earlier_traces = findings.traces.iter().filter(|t| !matches!(t.scope, TermScope::Column { .. }));
+    let earlier_traces =
+        findings.traces.iter().filter(|t| !matches!(t.scope, TermScope::Column { .. }));
     traces.unique.extend(earlier_traces.cloned());
     traces.ambiguous.extend(findings.ambiguous.iter().cloned());
 
@@ -167,7 +171,11 @@ pub async fn find(
                         if !is_own[row] && !is_copy {
                             traces.share(term, &column, is_unrelated_seed);
                         } else if !(is_copy && is_id(term)) {
-                            traces.subject_values.entry(column.clone()).or_default().insert(digest(term));
+                            traces
+                                .subject_values
+                                .entry(column.clone())
+                                .or_default()
+                                .insert(digest(term));
                         }
                     });
                 })?;

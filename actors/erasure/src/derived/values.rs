@@ -111,7 +111,8 @@ impl Scale<'_> {
             let has_person = has_rows(self.values.findings, *layer, table);
             let table = input_name(*layer, table);
             let stored = self.tables.iter().find(|derived| derived.name() == table);
-            source.has_unrelated_origin |= !stored.map_or(has_person, |derived| derived.is_affected);
+            source.has_unrelated_origin |=
+                !stored.map_or(has_person, |derived| derived.is_affected);
             source.origins.extend(subject_columns.get(&format!("{table}.{name}")));
             if matches!(layer, Layer::Gold | Layer::Platinum) {
                 let stored = stored.filter(|derived| derived.is_from_silver);

@@ -77,7 +77,8 @@ fn parse<'a>(tables: &[Table], text: &'a str) -> Result<(TermScope, &'a str), Er
         None => (None, name.as_str()),
     };
     let mut owners = Vec::new();
-    for silver_table in tables.iter().filter(|t| t.buckets > 0 && table.is_none_or(|name| t.name == name))
+    for silver_table in
+        tables.iter().filter(|t| t.buckets > 0 && table.is_none_or(|name| t.name == name))
     {
         let schema = decode_schema(&silver_table.name, &silver_table.schema_ipc)?;
         if schema.field_with_name(column).is_ok_and(|field| can_identify(field.data_type())) {

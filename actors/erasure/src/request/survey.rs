@@ -100,8 +100,12 @@ impl<'a> Person<'a> {
             let by_key = self.subject();
             let named = matches;
             matches = rewrite::find(services, tenant, &by_key).await?;
-            let contested =
-                owners::contested(services, tenant, (&*by_identifier, &named), (&*by_key, &matches));
+            let contested = owners::contested(
+                services,
+                tenant,
+                (&*by_identifier, &named),
+                (&*by_key, &matches),
+            );
             let contested = Box::pin(contested).await?;
             if !contested.is_empty() {
                 self.findings.keys = recorded;

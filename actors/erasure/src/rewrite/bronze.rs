@@ -158,7 +158,9 @@ async fn scan(
             let row_addresses = addresses(&batch.rows, "_address")?;
             // A child table whose rows were too large to keep may have any of the records.
             let is_unknown = !output.portions.is_empty() && !records.referring.is_empty();
-            if is_unknown || row_addresses.iter().any(|(_, offset)| records.referring.contains(*offset)) {
+            if is_unknown
+                || row_addresses.iter().any(|(_, offset)| records.referring.contains(*offset))
+            {
                 let fed = targets.iter().filter(|target| target.table.name == batch.table);
                 records.rebuilt.extend(fed.map(|target| target.table.id));
             }

@@ -71,7 +71,9 @@ pub async fn erase(
         search.matches = Found::default();
         match Box::pin(pass(&mut search)).await {
             Ok(()) => {
-                let Some((layer, name)) = search.matches.tables.keys().next() else { return Ok(()) };
+                let Some((layer, name)) = search.matches.tables.keys().next() else {
+                    return Ok(());
+                };
                 cause = format!("{layer}.{name} keeps receiving the subject's rows");
                 search.origins.clear();
                 search.is_first_pass = false;

@@ -91,8 +91,9 @@ pub(super) async fn entity_file(
         let subject_columns = project(&batch, |column| target.is_own(column))?;
         let all = project(&batch, |column| column != "_source_key")?;
         let columns = all.schema();
-        let matched =
-            blocking(move || Ok((subject.rows(&name, &subject_columns)?, subject.references(&name, &all)?)));
+        let matched = blocking(move || {
+            Ok((subject.rows(&name, &subject_columns)?, subject.references(&name, &all)?))
+        });
         let (mut hits, references) = matched.await?;
         let parents =
             target.parent.as_deref().map(|of| Parents::of(search, of, &batch)).transpose()?;
@@ -113,10 +114,14 @@ pub(super) async fn entity_file(
                     && !dead.contains(position)
                     && !search.referring.contains(address);
                 if is_undecided {
-                    search.matches.undecided.insert(format!("silver.{}.{column}", target.table.name));
+                    search
+                        .matches
+                        .undecided
+                        .insert(format!("silver.{}.{column}", target.table.name));
                 }
             }
-            let is_referring = references[row].is_some_and(|reference| reference.role == Role::Reference);
+            let is_referring =
+                references[row].is_some_and(|reference| reference.role == Role::Reference);
             if hits[row] && is_referring && target.key.len() > 1 && !dead.contains(position) {
                 let name = &target.table.name;
                 if search.subject.cell(name, "_source_key", key_of(&batch, row)?.1) {
@@ -185,8 +190,9 @@ impl<'a> Parents<'a> {
         let key_columns = project(elements, |name| {
             matches!(name, "_key_scope" | "_source_key" | "_address_shard" | "_address_offset")
         })?;
-        let names =
-            column::<StringArray>(&key_columns, "_source_key")?.iter().map(|key| key.map(parent_key));
+        let names = column::<StringArray>(&key_columns, "_source_key")?
+            .iter()
+            .map(|key| key.map(parent_key));
         let mut columns = key_columns.columns().to_vec();
         columns[key_columns.schema_ref().index_of("_source_key")?] =
             Arc::new(names.collect::<StringArray>());

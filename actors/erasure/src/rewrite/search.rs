@@ -83,7 +83,11 @@ impl Found {
     pub fn overlaps(&self, other: &Self) -> bool {
         self.keys.keys().any(|key| other.keys.contains_key(key))
             || self.records.0.iter().any(|(shard, offsets)| {
-                other.records.0.get(shard).is_some_and(|other_offsets| !offsets.is_disjoint(other_offsets))
+                other
+                    .records
+                    .0
+                    .get(shard)
+                    .is_some_and(|other_offsets| !offsets.is_disjoint(other_offsets))
             })
     }
 }

@@ -84,7 +84,11 @@ impl Target {
             let target = &targets[at];
             targets[at].is_shared = targets.iter().any(|other| {
                 other.key != target.key
-                    && other.table.streams.iter().any(|stream| target.table.streams.contains(stream))
+                    && other
+                        .table
+                        .streams
+                        .iter()
+                        .any(|stream| target.table.streams.contains(stream))
             });
         }
         Ok(targets)

@@ -49,7 +49,8 @@ pub(super) async fn expire(pass: &Pass, table: &Table, before: i64, removes: boo
     let mut due = Due::default();
     let mut days = Vec::new();
     'builds: for (_, build) in builds {
-        let build_files: Vec<&DataFile> = build.files.iter().filter_map(|id| files.get(id)).collect();
+        let build_files: Vec<&DataFile> =
+            build.files.iter().filter_map(|id| files.get(id)).collect();
         for file in &build_files {
             if due.spares(pass, table, file).await? {
                 continue 'builds;

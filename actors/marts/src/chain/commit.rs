@@ -123,7 +123,8 @@ impl<'a> Results<'a> {
             let node = &mut round.nodes[at];
             node.read_output(&self.services.catalog.view(), round.tenant)?;
             let is_own = |last: &GoldBuild| {
-                (last.date, last.snapshot, &last.files) == (build.date, build.snapshot, &build.files)
+                (last.date, last.snapshot, &last.files)
+                    == (build.date, build.snapshot, &build.files)
             };
             if !matches!(outcome, Ok(Outcome::Built(_))) || !node.last.as_ref().is_some_and(is_own)
             {

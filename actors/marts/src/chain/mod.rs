@@ -219,7 +219,8 @@ impl Round {
         self.nodes.sort_by_cached_key(|node| {
             let pack = &node.pack.pack;
             let mart = &node.mart;
-            let position = pack.marts().iter().position(|defined| defined.is(mart.layer, &mart.name));
+            let position =
+                pack.marts().iter().position(|defined| defined.is(mart.layer, &mart.name));
             let depth = node.shape.as_ref().map_or(0, |shape| shape.depth);
             (depth, mart.by.is_empty(), pack.name().to_owned(), position)
         });

@@ -18,8 +18,9 @@ pub(super) async fn require(
     month: &str,
     figures: &BTreeMap<String, Figure>,
 ) -> Result<(), Error> {
-    let needs_rates =
-        |name: &&String| definitions.metric(name).is_ok_and(|(_, metric)| metric.lacks_rate.is_some());
+    let needs_rates = |name: &&String| {
+        definitions.metric(name).is_ok_and(|(_, metric)| metric.lacks_rate.is_some())
+    };
     let nulls = figures.iter().filter(|(_, figure)| figure.value.is_none()).map(|(name, _)| name);
     let mut question = Question::of(nulls.filter(needs_rates));
     if question.metrics.is_empty() {

@@ -61,7 +61,8 @@ pub(super) async fn report(
         };
         let is_pending = !is_explained || period.is_none();
         // Such a null can be an unknown total, which is not zero.
-        let needs_rates = definitions.metric(name).is_ok_and(|(_, metric)| metric.lacks_rate.is_some());
+        let needs_rates =
+            definitions.metric(name).is_ok_and(|(_, metric)| metric.lacks_rate.is_some());
         let amount = difference(closed, current).filter(|_| current.is_some() || !needs_rates);
         let amount = amount.map(|d| format!(" by {}", signed(&d)));
         let cause = if why.is_empty() { String::new() } else { format!(" ({why})") };

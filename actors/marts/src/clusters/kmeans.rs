@@ -77,7 +77,8 @@ fn fit(points: &[Vec<f32>], mut centres: Centres, seed: u64) -> Fit {
     let mut fit = Fit { centres, groups: Vec::new(), loss: 0.0 };
     for _ in 0..ROUNDS {
         let assignments: Vec<_> = points.iter().map(|point| nearest(&fit.centres, point)).collect();
-        let groups: Vec<_> = assignments.iter().map(|assignment| assignment.map(|(group, _)| group)).collect();
+        let groups: Vec<_> =
+            assignments.iter().map(|assignment| assignment.map(|(group, _)| group)).collect();
         fit.loss = assignments.iter().flatten().map(|(_, cosine)| distance(*cosine)).sum();
         if groups == fit.groups {
             break;

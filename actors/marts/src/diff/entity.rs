@@ -138,12 +138,16 @@ impl Job<'_> {
             }
             _ => (BucketState::default(), Vec::new()),
         };
-        let sides =
-            (Side { context: &new_context, state: &old_state }, Side { context: &new_context, state: &state });
+        let sides = (
+            Side { context: &new_context, state: &old_state },
+            Side { context: &new_context, state: &state },
+        );
         let mut samples = Samples::default();
         let (differences, files) =
-            write_differences(sides.0, sides.1, &new_context, &mut |old, new| samples.meet(old, new))
-                .await?;
+            write_differences(sides.0, sides.1, &new_context, &mut |old, new| {
+                samples.meet(old, new)
+            })
+            .await?;
         let diff = EntityDiff {
             entity: entity.name().to_owned(),
             table: entity.table().to_owned(),
@@ -220,7 +224,8 @@ impl TrialBuild<'_> {
                 *records += new.counts.read;
             }
             new_batches.extend(batches(entity, new));
-            old_batches.extend(old.filter(|_| keeps).into_iter().flat_map(|old| batches(entity, old)));
+            old_batches
+                .extend(old.filter(|_| keeps).into_iter().flat_map(|old| batches(entity, old)));
         };
         revalidate(job.services, commit, &window.offsets(commit), &self.packs, take).await?;
         self.after.apply(commit.seq, new_batches).await?;

@@ -94,7 +94,9 @@ async fn compute(
     let models = figures::by_model(names.iter().filter(|name| definitions.metric(name).is_ok()));
     for (model, metrics) in models {
         match figures::compute(plans, session, &model, &metrics, month).await {
-            Ok(computed) => all.extend(computed.into_iter().map(|(name, figure)| (name, Ok(figure)))),
+            Ok(computed) => {
+                all.extend(computed.into_iter().map(|(name, figure)| (name, Ok(figure))))
+            }
             Err(e) => {
                 all.extend(metrics.iter().map(|m| (format!("{model}.{m}"), Err(e.message.clone()))))
             }

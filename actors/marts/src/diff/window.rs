@@ -93,7 +93,8 @@ impl Window {
             return Ok(None);
         }
         let commits = services.catalog.view().between::<BronzeCommits>(&from, &self.upto, PAGE)?;
-        let next = commits.last().filter(|_| commits.len() == PAGE).map_or(self.upto, |(seq, _)| *seq);
+        let next =
+            commits.last().filter(|_| commits.len() == PAGE).map_or(self.upto, |(seq, _)| *seq);
         let stream_commits = commits
             .into_iter()
             .map(|(_, c)| c)

@@ -248,7 +248,10 @@ mod tests {
         let with = |n: usize, change: &str| vec![order(change); n];
         let missing = |records: Vec<String>| -> Vec<(String, bool, u64)> {
             let missing = seen(&records).missing();
-            missing.into_iter().map(|m| (m.column, m.last_seen.is_some(), m.records_since)).collect()
+            missing
+                .into_iter()
+                .map(|m| (m.column, m.last_seen.is_some(), m.records_since))
+                .collect()
         };
         let never: Vec<_> = ["fee", "paid", "day", "at", "tags", "notes"]
             .map(|c| (c.to_owned(), false, 30))

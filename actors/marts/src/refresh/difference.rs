@@ -58,7 +58,8 @@ impl<'a> Replaced<'a> {
                 let mut first = 0;
                 while let Some(batch) = rows.try_next().await? {
                     let has_key = keys.contains(select(&batch, columns)?.columns())?;
-                    matching_rows.extend(has_key.values().set_indices().map(|row| first + row as u64));
+                    matching_rows
+                        .extend(has_key.values().set_indices().map(|row| first + row as u64));
                     first += batch.num_rows() as u64;
                     tokio::task::yield_now().await;
                 }

@@ -110,9 +110,11 @@ pub(super) fn with_sql_types(
         let had = before.as_ref().and_then(|before| before.field_with_name(field.name()).ok());
         let had = had.map(|had| SqlType::of(had.metadata()).map(|of| of.pg_name()));
         let planned_type = job.planned.sql_type(field.name());
-        let planned_type = planned_type.filter(|sql_type| had.is_none_or(|had| had == Some(sql_type.pg_name())));
+        let planned_type =
+            planned_type.filter(|sql_type| had.is_none_or(|had| had == Some(sql_type.pg_name())));
         let mut metadata = field.metadata().clone();
-        metadata.extend(planned_type.map(|sql_type| (SqlType::KEY.to_owned(), sql_type.to_string())));
+        metadata
+            .extend(planned_type.map(|sql_type| (SqlType::KEY.to_owned(), sql_type.to_string())));
         if job.planned.has_mixed_midnights(field.name()) {
             metadata.insert(MIXED_MIDNIGHTS.to_owned(), true.to_string());
         }

@@ -194,7 +194,8 @@ async fn build_is_rejected_if_another_replaced_the_file_that_it_would_keep() {
     let now = now_us();
     let constant_mart = mart("SELECT 1::bigint AS k");
     build(services, &engine, tenant, &constant_mart, now).await.unwrap();
-    let late = prepare(services, &engine, &task(&engine, tenant, &constant_mart, now)).await.unwrap();
+    let late =
+        prepare(services, &engine, &task(&engine, tenant, &constant_mart, now)).await.unwrap();
     assert!(late.is_unchanged);
     build(services, &engine, tenant, &mart("SELECT 2::bigint AS k"), now).await.unwrap();
 

@@ -119,7 +119,9 @@ impl TenantJob for Builder {
         let has_views = !matches!(self.care, JobKind::Closings | JobKind::Restatements) && {
             let view = self.services.catalog.view();
             view.get::<ViewVersions>(&tenant)?.is_some()
-                && view.get::<Tenants>(&tenant)?.is_some_and(|record| record.status == Status::Active)
+                && view
+                    .get::<Tenants>(&tenant)?
+                    .is_some_and(|record| record.status == Status::Active)
         };
         Ok(has_views || may_have_rows(&self.services, tenant)?)
     }

@@ -99,8 +99,10 @@ impl Tracer<'_> {
         let columns = on.iter().map(|(column, _)| column.clone()).collect();
         let selector = Selector { table: table.to_owned(), columns, is_joined };
         let names = &self.subject.columns;
-        let places: Vec<usize> =
-            on.iter().filter_map(|(_, column)| names.iter().position(|name| name == column)).collect();
+        let places: Vec<usize> = on
+            .iter()
+            .filter_map(|(_, column)| names.iter().position(|name| name == column))
+            .collect();
         for (row, lines) in self.rows(0).into_iter().chain(self.rows(1)) {
             let values = places.iter().map(|i| row.get(*i).cloned().flatten()).collect();
             self.select(selector.clone(), values, &lines);
@@ -176,7 +178,11 @@ impl Tracer<'_> {
                 let key = self.typed_key(&row)?;
                 let traced = session.trace(&planned, &key, MAX_FOLLOWED_ROWS).await?;
                 for source_row in traced.rows {
-                    self.select_key(&source_row.table, vec![Some(source_row.scope), Some(source_row.key)], &lines);
+                    self.select_key(
+                        &source_row.table,
+                        vec![Some(source_row.scope), Some(source_row.key)],
+                        &lines,
+                    );
                 }
                 self.flush_if_full().await?;
             }

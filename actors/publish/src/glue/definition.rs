@@ -134,7 +134,8 @@ pub(super) fn updated(registered: &Value, wanted: &Value) -> Value {
     let mut input = wanted.clone();
     let mut parameters = registered["Parameters"].as_object().cloned().unwrap_or_default();
     parameters.extend(wanted["Parameters"].as_object().cloned().unwrap_or_default());
-    parameters.insert("previous_metadata_location".to_owned(), parameter(registered, METADATA).into());
+    parameters
+        .insert("previous_metadata_location".to_owned(), parameter(registered, METADATA).into());
     input["Parameters"] = parameters.into();
     let keep = |from: &Value, to: &mut Value, key: &str| {
         if !text(&from[key]).is_empty() {

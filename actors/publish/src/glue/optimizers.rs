@@ -24,7 +24,8 @@ pub(super) async fn switch_off(
     let entries = TYPES.map(|kind| {
         json!({ "catalogId": catalog, "databaseName": database, "tableName": name, "type": kind })
     });
-    let response = match client.send("BatchGetTableOptimizer", &json!({ "Entries": entries })).await {
+    let response = match client.send("BatchGetTableOptimizer", &json!({ "Entries": entries })).await
+    {
         Err(e) if e.code == ErrorCode::NotFound => Value::Null,
         response => response?,
     };

@@ -88,7 +88,9 @@ impl Glue {
 
     /// Makes one attempt to register a table. Returns `Conflict` if Glue changed in the meantime.
     async fn register(&self, entry: &Entry, wanted: &Value) -> Result<(), Error> {
-        let Some(registered) = self.get(entry).await? else { return self.create(entry, wanted).await };
+        let Some(registered) = self.get(entry).await? else {
+            return self.create(entry, wanted).await;
+        };
         if !self.belongs_to(&registered, entry) {
             if !entry.owns(&registered) {
                 let message = format!(

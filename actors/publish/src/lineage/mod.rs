@@ -82,7 +82,8 @@ impl TenantJob for LineageJob {
         }
         let mut webhooks = self.services.catalog.view().scan::<Webhooks>(&tenant)?;
         webhooks.retain(|(_, webhook)| !webhook.format.is_alerts());
-        let deliveries: Vec<_> = webhooks.into_iter().map(|(key, _)| self.serve(key).boxed()).collect();
+        let deliveries: Vec<_> =
+            webhooks.into_iter().map(|(key, _)| self.serve(key).boxed()).collect();
         let next = join_all(deliveries).await.into_iter().collect::<Result<Vec<_>, Error>>()?;
         Ok(next.into_iter().flatten().chain(reports.values().copied()).min())
     }

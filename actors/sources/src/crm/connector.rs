@@ -169,7 +169,11 @@ impl<V: Vendor> Configured for CrmConfig<V> {
     }
 
     fn connect(self, host: Arc<dyn SourceHost>) -> Result<Box<dyn Connector>, Error> {
-        let crm = Arc::new(V::new(self.vendor_settings, host.reach().network(), Credentials::of(&*host))?);
+        let crm = Arc::new(V::new(
+            self.vendor_settings,
+            host.reach().network(),
+            Credentials::of(&*host),
+        )?);
         Ok(Box::new(CrmConnector { name: V::NAME, key: V::KEY, crm, common: self.common }))
     }
 }
@@ -212,8 +216,12 @@ impl CrmConnector {
     fn object(&self, stream: &str) -> Result<&str, SourceError> {
         let mut objects = self.common.objects.iter();
         objects.find(|object| self.stream(object) == stream).map(String::as_str).ok_or_else(|| {
-            let available: Vec<String> = self.common.objects.iter().map(|o| self.stream(o)).collect();
-            SourceError::no_stream(stream, &available.iter().map(String::as_str).collect::<Vec<_>>())
+            let available: Vec<String> =
+                self.common.objects.iter().map(|o| self.stream(o)).collect();
+            SourceError::no_stream(
+                stream,
+                &available.iter().map(String::as_str).collect::<Vec<_>>(),
+            )
         })
     }
 }

@@ -54,7 +54,8 @@ impl Aggregated {
 /// the shard's `range`. The library sends those again. Any other record is returned unchanged.
 pub fn unpack(record: Bytes, range: &RangeInclusive<u128>) -> (Vec<Bytes>, bool) {
     let Some(all) = Aggregated::parse(&record) else { return (vec![record], false) };
-    let in_range = all.records.iter().filter(|r| all.hash(r).is_none_or(|hash| range.contains(&hash)));
+    let in_range =
+        all.records.iter().filter(|r| all.hash(r).is_none_or(|hash| range.contains(&hash)));
     let in_range: Vec<Bytes> = in_range.map(|packed| packed.data.clone()).collect();
     let has_dropped = in_range.len() < all.records.len();
     (in_range, has_dropped)

@@ -53,8 +53,9 @@ impl EventFilter {
     /// Returns the record that an event refers to, if the event matches.
     fn named(&self, body: &str) -> Option<(Stream, String)> {
         let event: Value = serde_json::from_str(body).ok()?;
-        let fits =
-            |declared: &Value, expected: &str| declared.as_str().is_none_or(|declared| declared == expected);
+        let fits = |declared: &Value, expected: &str| {
+            declared.as_str().is_none_or(|declared| declared == expected)
+        };
         let detail = &event["detail"];
         let named = |(stream, at): (Stream, &str)| Some((stream, detail.pointer(at)?.as_str()?));
         let record = NAMES.into_iter().find_map(named).or_else(|| self.snapshotted(detail));
@@ -88,7 +89,12 @@ pub struct Events {
 
 impl Events {
     /// Starts a listener that runs until it is dropped.
-    pub fn listen(access: Access, queue: String, filter: EventFilter, network: NetworkPolicy) -> Self {
+    pub fn listen(
+        access: Access,
+        queue: String,
+        filter: EventFilter,
+        network: NetworkPolicy,
+    ) -> Self {
         let event_batches = Arc::new(Mutex::new(EventLog::default()));
         let shared = Arc::new((access, queue, filter, Arc::clone(&event_batches)));
         let listening = tokio::spawn(supervise("partner_central_events", move || {

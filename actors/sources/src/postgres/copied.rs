@@ -27,7 +27,8 @@ pub(super) enum Form {
 
 impl Form {
     pub fn of(column: &Column) -> Self {
-        let is_among = |types: &[Type]| types.iter().any(|listed_type| listed_type.oid() == column.encoding());
+        let is_among =
+            |types: &[Type]| types.iter().any(|listed_type| listed_type.oid() == column.encoding());
         match () {
             () if is_among(&[Type::BOOL]) => Self::Boolean,
             () if is_among(&INTEGERS) => Self::Integer,

@@ -123,7 +123,11 @@ impl Records {
         let key = match key {
             // The pipeline trims keys, but spaces are significant in a database, so encode such
             // keys.
-            [only_value] if !only_value.is_empty() && trim(only_value).len() == only_value.len() && !only_value.starts_with('[') => {
+            [only_value]
+                if !only_value.is_empty()
+                    && trim(only_value).len() == only_value.len()
+                    && !only_value.starts_with('[') =>
+            {
                 Cow::from(only_value)
             }
             parts => Cow::from(serde_json::json!(parts).to_string()),

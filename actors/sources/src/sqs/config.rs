@@ -123,7 +123,8 @@ mod tests {
             (config.access.region.as_str(), config.access.endpoint_url),
             ("eu-central-1", None)
         );
-        let local = Config::parse(&json!({ "queue_url": "http://127.0.0.1:9324/1/events" })).unwrap();
+        let local =
+            Config::parse(&json!({ "queue_url": "http://127.0.0.1:9324/1/events" })).unwrap();
         assert_eq!(local.access.endpoint_url.as_deref(), Some("http://127.0.0.1:9324"));
     }
 

@@ -36,7 +36,11 @@ impl TapStream {
 /// its rows and state may belong to another.
 pub fn distinguish(streams: &mut [TapStream]) {
     let identity = |stream: &TapStream| {
-        format!("{}/{}", stream.namespace.as_deref().unwrap_or_default(), stream.tap_names.join("/"))
+        format!(
+            "{}/{}",
+            stream.namespace.as_deref().unwrap_or_default(),
+            stream.tap_names.join("/")
+        )
     };
     let mut claims: HashMap<String, HashSet<String>> = HashMap::new();
     for stream in &*streams {

@@ -45,7 +45,8 @@ impl Secrets {
     /// Replaces each secret in `text` with `***`, longest first.
     pub fn redact(&self, text: &str) -> String {
         let stored = self.0.lock();
-        let mut present: Vec<&String> = stored.iter().filter(|s| text.contains(s.as_str())).collect();
+        let mut present: Vec<&String> =
+            stored.iter().filter(|s| text.contains(s.as_str())).collect();
         present.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
         present.into_iter().fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
     }

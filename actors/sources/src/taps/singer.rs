@@ -89,7 +89,8 @@ fn key(stream_entry: &Value) -> Vec<KeyPath> {
     let declared = roots.flat_map(|root| {
         ["table-key-properties", "view-key-properties"].map(|name| &root["metadata"][name])
     });
-    let mut keys = declared.chain([&stream_entry["key_properties"]]).flat_map(Vec::<String>::deserialize);
+    let mut keys =
+        declared.chain([&stream_entry["key_properties"]]).flat_map(Vec::<String>::deserialize);
     paths(keys.find(|names| !names.is_empty()).unwrap_or_default())
 }
 
@@ -99,7 +100,8 @@ fn paths(names: Vec<String>) -> Vec<KeyPath> {
 
 fn stream(stream_entry: &Value) -> Option<TapStream> {
     // Messages may use either name. Only `tap_stream_id` is always unique.
-    let tap_names = ["stream", "tap_stream_id"].map(|key| stream_entry.get(key).and_then(Value::as_str));
+    let tap_names =
+        ["stream", "tap_stream_id"].map(|key| stream_entry.get(key).and_then(Value::as_str));
     let tap_names: Vec<String> = tap_names.into_iter().flatten().map(str::to_owned).collect();
     let mut selected = stream_entry.clone();
     let object = selected.as_object_mut()?;

@@ -164,7 +164,9 @@ impl Tap {
             let available: Vec<&str> = streams.iter().map(|s| s.name.as_str()).collect();
             let tap = &self.config.tap;
             let available = available.join(", ");
-            SourceError::fatal(format!("{tap} has no stream {name:?}; available streams: {available}"))
+            SourceError::fatal(format!(
+                "{tap} has no stream {name:?}; available streams: {available}"
+            ))
         })
     }
 

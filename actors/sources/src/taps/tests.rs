@@ -38,7 +38,8 @@ fn tap(protocol: Protocol, dir: &TempDir, script: &str) -> Arc<Tap> {
 }
 
 async fn reader(tap: &Arc<Tap>, stream: &str, position: Option<&SourcePosition>) -> TapReader {
-    let tap_stream = tap.streams().await.unwrap().iter().find(|s| s.name == stream).unwrap().clone();
+    let tap_stream =
+        tap.streams().await.unwrap().iter().find(|s| s.name == stream).unwrap().clone();
     TapReader::new(Arc::clone(tap), tap_stream, positions::decode(position).unwrap(), false)
 }
 

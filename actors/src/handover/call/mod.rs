@@ -135,7 +135,8 @@ impl Call {
             let (rows, pages) =
                 columns::join(batch.strip_payloads()?, usize::MAX).map_err(failed)?;
             let pages = pages.iter().flat_map(|pages| pages.wire_pages());
-            let payloads: Payloads = pages.map(|page| (page.rows, page.plain, page.bytes)).collect();
+            let payloads: Payloads =
+                pages.map(|page| (page.rows, page.plain, page.bytes)).collect();
             self.send_batch(&payloads, &rows).await?;
         }
         Ok(())

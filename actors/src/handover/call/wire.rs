@@ -27,7 +27,8 @@ fn recode(
 ) -> Result<RecordBatch, ArrowError> {
     let columns = batch.columns().iter().map(column).collect::<Result<Vec<_>, _>>()?;
     let fields = batch.schema_ref().fields().iter().zip(&columns);
-    let fields = fields.map(|(f, column)| Field::clone(f).with_data_type(column.data_type().clone()));
+    let fields =
+        fields.map(|(f, column)| Field::clone(f).with_data_type(column.data_type().clone()));
     let schema =
         Schema::new_with_metadata(Vec::from_iter(fields), batch.schema_ref().metadata().clone());
     let options = RecordBatchOptions::new().with_row_count(Some(batch.num_rows()));

@@ -85,7 +85,8 @@ impl NewType {
             _ if is_unsized => "decimal(38,2)",
             other => other,
         };
-        let type_name = if element.is_some() { format!("list<{type_name}>") } else { type_name.to_owned() };
+        let type_name =
+            if element.is_some() { format!("list<{type_name}>") } else { type_name.to_owned() };
         let kind = field_type(&type_name).ok_or_else(|| {
             invalid(format!(
                 "unknown type {name:?}; use one of: string, int64, decimal, decimal(p,s), float64, \

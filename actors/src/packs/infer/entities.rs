@@ -107,8 +107,12 @@ impl Table {
         let paired = entity.fields().iter().filter_map(|def| field_of(def, self, entity));
         let paired_sources: HashSet<&str> = paired.map(|field| field.from.as_str()).collect();
         let mut taken = entity.fields().iter().map(|def| def.name.clone()).collect();
-        let mut added: Vec<Field> =
-            self.fields.iter().filter(|f| !paired_sources.contains(f.from.as_str())).cloned().collect();
+        let mut added: Vec<Field> = self
+            .fields
+            .iter()
+            .filter(|f| !paired_sources.contains(f.from.as_str()))
+            .cloned()
+            .collect();
         let dropped = dropped_names(entity);
         added.retain(|field| !dropped.contains(&spelling(&field.from)));
         for field in &mut added {

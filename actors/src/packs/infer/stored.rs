@@ -42,7 +42,8 @@ pub struct Merged {
 /// Fails if an unrelated pack or table has the same name, or if values would be lost or misread.
 pub fn extend_pack(table: &Table, stored: Files, is_explicit: bool) -> Result<Merged, Error> {
     let stored_pack = Pack::parse(&stored).ok();
-    let entity = stored_pack.as_ref().and_then(|p| p.entities().iter().find(|e| e.table() == table.name));
+    let entity =
+        stored_pack.as_ref().and_then(|p| p.entities().iter().find(|e| e.table() == table.name));
     let Some(entity) = entity else {
         if stored_pack.is_some() {
             return Err(invalid(format!(

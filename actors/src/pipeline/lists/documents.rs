@@ -97,14 +97,22 @@ impl Expansion {
         let read = paths(reader).into_iter().chain(json_paths(reader));
         let read: Vec<Path> = read.flat_map(Path::alternatives).cloned().collect();
         let element_names: Vec<String> = all.iter().map(Path::element_member).collect();
-        let mut known_paths = Vec::from_iter(all.iter().map(|level| member(level.position_member())));
+        let mut known_paths =
+            Vec::from_iter(all.iter().map(|level| member(level.position_member())));
         let mut levels = Vec::new();
         for (depth, level) in all.iter().enumerate() {
-            let outer = depth.checked_sub(1).map(|above| (&element_names[above], all[above].0.len()));
+            let outer =
+                depth.checked_sub(1).map(|above| (&element_names[above], all[above].0.len()));
             let names: Option<Vec<&str>> = match outer {
                 None => {
                     let names = read.iter().filter_map(|path| first_field(&path.0));
-                    Some(names.filter(|name| element_names.iter().all(|element_name| element_name != name)).collect())
+                    Some(
+                        names
+                            .filter(|name| {
+                                element_names.iter().all(|element_name| element_name != name)
+                            })
+                            .collect(),
+                    )
                 }
                 Some((name, _)) => {
                     let inside = read.iter().filter(|p| first_field(&p.0) == Some(name.as_str()));
@@ -112,7 +120,9 @@ impl Expansion {
                 }
             };
             match outer {
-                None => known_paths.extend(names.iter().flatten().map(|&name| member(name.to_owned()))),
+                None => {
+                    known_paths.extend(names.iter().flatten().map(|&name| member(name.to_owned())))
+                }
                 Some((name, _)) => known_paths.push(member(name.clone())),
             }
             let steps = Path(level.0[outer.map_or(0, |(_, end)| end)..].to_vec(), Vec::new());

@@ -314,7 +314,8 @@ impl Child {
                     Arc::new(StringArray::from_iter_values((0..element_rows.len()).map(key)))
                 }
                 "_origin" => {
-                    let origins = element_rows.iter().map(|row| row.map_or(HEAD_ORIGIN, |_| "source"));
+                    let origins =
+                        element_rows.iter().map(|row| row.map_or(HEAD_ORIGIN, |_| "source"));
                     Arc::new(StringArray::from_iter_values(origins))
                 }
                 _ if at <= system && !OWN_COLUMNS.contains(&name) => of_parent(name)?,

@@ -53,7 +53,8 @@ impl Subject {
                 cells(rows.column(at), &mut |row, cell| {
                     let role = self.role_in(table, name, cell);
                     let role = role.filter(|_| self.is_cleared(&[name], cell, MAX_DEPTH));
-                    references[row] = references[row].max(role.map(|role| Reference { role, column: at }));
+                    references[row] =
+                        references[row].max(role.map(|role| Reference { role, column: at }));
                 })?;
             }
         }
@@ -69,7 +70,8 @@ impl Subject {
         let fields = rows.schema_ref().fields();
         let mut changes = vec![Replacements::new(); fields.len()];
         let mut holders = BTreeSet::new();
-        for (at, field) in fields.iter().enumerate().filter(|(_, field)| holds_values(field.name())) {
+        for (at, field) in fields.iter().enumerate().filter(|(_, field)| holds_values(field.name()))
+        {
             let path = [field.name().as_str()];
             cells(rows.column(at), &mut |row, cell| {
                 if references[row].is_none() || !self.is_cleared(&path, cell, MAX_DEPTH) {

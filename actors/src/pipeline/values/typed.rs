@@ -394,7 +394,9 @@ fn apply_transform(
         // The format applies to strings, not to JSON numbers.
         let format = format.as_ref().filter(|format| number.is_none() || format.is_conversion());
         match unmapped.map(|text| canonicalize(format, text)).transpose() {
-            Ok(canonical) => out.append_option(mapped.or(canonical.as_deref()).or(otherwise.as_deref())),
+            Ok(canonical) => {
+                out.append_option(mapped.or(canonical.as_deref()).or(otherwise.as_deref()))
+            }
             Err(_) if unmapped.is_some_and(lenient::is_null_marker) => out.append_null(),
             Err(_) if !rows.is_lossy(row) && unmapped.and_then(parse::non_finite).is_some() => {
                 out.append_option(unmapped)

@@ -41,7 +41,8 @@ pub(super) fn agrees(amount: &str, currency: Option<&str>) -> bool {
     let Some(code) = currency.map(|code| code.trim().to_uppercase()) else {
         return sign.is_empty() || sign == "$";
     };
-    let codes = SIGNS.iter().find(|(listed_sign, _)| *listed_sign == sign).map_or("", |(_, codes)| codes);
+    let codes =
+        SIGNS.iter().find(|(listed_sign, _)| *listed_sign == sign).map_or("", |(_, codes)| codes);
     sign.is_empty()
         || !code.is_empty()
             && (sign.trim_matches(|c: char| !c.is_alphabetic() && c != '%') == code

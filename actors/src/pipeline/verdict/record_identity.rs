@@ -99,7 +99,9 @@ fn untrimmed_keys(
     let is_marker = |row: usize| r.operations.is_some_and(|o| o[row] == RecordOperation::Absent);
     let keys = supplied.iter().enumerate().map(|(row, supplied)| match supplied {
         Some(key) if is_marker(row) => Some(rule.marker(key, &prefix)),
-        Some(key) if !entity.is_rekeyed() && (!rule.ignores(key) || is_blank(&computed_keys, row)) => {
+        Some(key)
+            if !entity.is_rekeyed() && (!rule.ignores(key) || is_blank(&computed_keys, row)) =>
+        {
             Some(Cow::Borrowed(key))
         }
         _ => computed_keys.is_valid(row).then(|| Cow::Borrowed(computed_keys.value(row))),

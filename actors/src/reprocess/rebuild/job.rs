@@ -178,7 +178,8 @@ pub(super) async fn rebuild_some_keys(
     let (rebuilt, _) = job.rebuild.finish().await?;
     let Some(patch) = scope.patch(&context, &live, &rebuilt).await? else { return Ok(None) };
     let Job { pack, rejected, progress: Progress { records, .. }, .. } = job;
-    let built = Built { table, pack, context, live, made: rebuilt, patch: Some(patch), rejected, records };
+    let built =
+        Built { table, pack, context, live, made: rebuilt, patch: Some(patch), rejected, records };
     Ok(Some((rebuild_lock, built)))
 }
 
@@ -226,7 +227,9 @@ fn when_merged(view: &View<'_>, table: TableId) -> Result<Option<Start>, Error> 
     let upto =
         open.as_ref().and_then(|open| Some(open.revision.as_ref()?.upto)).unwrap_or_default();
     for family_table in [&record].into_iter().chain(&view.revised_children(&record)?) {
-        if view.previous::<Queue>(&family_table.id, &(family_table.id, upto))?.is_some() || view.is_repairing(family_table)? {
+        if view.previous::<Queue>(&family_table.id, &(family_table.id, upto))?.is_some()
+            || view.is_repairing(family_table)?
+        {
             return require_index(view, family_table).map(|()| None);
         }
     }
@@ -284,7 +287,8 @@ pub async fn rebuild_lost_table(
     services.rebuilds.set_progress(job.table.id, None);
     let (rebuilt, _) = job.rebuild.finish().await?;
     let Job { pack, rejected, progress: Progress { records, .. }, .. } = job;
-    let built = Built { table, pack, context, live: state, made: rebuilt, patch: None, rejected, records };
+    let built =
+        Built { table, pack, context, live: state, made: rebuilt, patch: None, rejected, records };
     built.swap_without_changes(services).await
 }
 
@@ -364,8 +368,11 @@ impl Job {
         pack: &str,
         revision: Option<&Revision>,
     ) -> Result<Self, WorkError> {
-        let reason =
-            table.pending_rebuild.as_ref().map(|pending| pending.reason.clone()).unwrap_or_default();
+        let reason = table
+            .pending_rebuild
+            .as_ref()
+            .map(|pending| pending.reason.clone())
+            .unwrap_or_default();
         tracing::info!(table = table.name, reason, pack, "rebuilding table from Bronze");
         let context = rebuild_context(services, &table, &state, revision)?;
         let parsed = services.packs.pack(&services.catalog, pack)?;
@@ -439,7 +446,10 @@ impl Job {
         let (mut rebuilt, _) = self.rebuild.finish().await?;
         rebuilt.watermark = live.watermark.max(self.missed);
         let Self { pack, context, rejected, progress: Progress { records, .. }, .. } = self;
-        Ok((rebuild_lock, Built { table, pack, context, live, made: rebuilt, patch: None, rejected, records }))
+        Ok((
+            rebuild_lock,
+            Built { table, pack, context, live, made: rebuilt, patch: None, rejected, records },
+        ))
     }
 
     /// Merges all commits up to the watermark, and any that the table has missed, and returns their

@@ -42,7 +42,9 @@ pub(super) async fn includes(
 ) -> Result<bool, Error> {
     match (ObjectKind::of(key), LogPart::of(tenant, key)) {
         (Some(ObjectKind::AccessLog), Some(part)) => part.is_counted(services).await,
-        (Some(kind), _) => Ok(keys(services, tenant, kind).await?.iter().any(|listed_key| listed_key == key)),
+        (Some(kind), _) => {
+            Ok(keys(services, tenant, kind).await?.iter().any(|listed_key| listed_key == key))
+        }
         (None, _) => Ok(false),
     }
 }

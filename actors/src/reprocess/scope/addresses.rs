@@ -21,7 +21,9 @@ impl Addresses {
     }
 
     pub fn is_subset(&self, other: &Self) -> bool {
-        self.0.iter().all(|(shard, offsets)| other.0.get(shard).is_some_and(|all| offsets.is_subset(all)))
+        self.0
+            .iter()
+            .all(|(shard, offsets)| other.0.get(shard).is_some_and(|all| offsets.is_subset(all)))
     }
 
     pub fn insert(&mut self, address: RecordAddress) {

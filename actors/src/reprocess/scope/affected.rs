@@ -127,7 +127,8 @@ impl<'a> Affected<'a> {
         output: &PipelineOutput,
         addresses: &mut Addresses,
     ) -> Result<(), WorkError> {
-        let mut add = |offset: i64| addresses.insert(RecordAddress { shard, offset: offset as u64 });
+        let mut add =
+            |offset: i64| addresses.insert(RecordAddress { shard, offset: offset as u64 });
         for offset in output.dead_letters["address_offset"].as_primitive::<Int64Type>().values() {
             add(*offset);
         }

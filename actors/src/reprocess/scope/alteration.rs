@@ -171,7 +171,8 @@ impl Alteration {
             let is_covered = |path: &Path| {
                 other.known().contains(path) || read.iter().any(|way| way.0 == path.0)
             };
-            me.fields.extend(entity.known().iter().filter(|path| !is_covered(path)).map(source_field));
+            me.fields
+                .extend(entity.known().iter().filter(|path| !is_covered(path)).map(source_field));
         }
         Some(me)
     }
@@ -197,9 +198,13 @@ impl Alteration {
     pub fn spares_plain_records(&self, first: &Entity) -> bool {
         let was_checked = |column: &FieldDef| {
             let Some(path) = path_of(column) else { return false };
-            let alike = first.fields().iter().filter(|field| conversion(field) == conversion(column));
-            let checked = alike.filter_map(path_of).find(|checked_path| extends(checked_path, path));
-            let mut unchecked = path.alternatives().skip(checked.map_or(0, |checked_path| checked_path.1.len() + 1));
+            let alike =
+                first.fields().iter().filter(|field| conversion(field) == conversion(column));
+            let checked =
+                alike.filter_map(path_of).find(|checked_path| extends(checked_path, path));
+            let mut unchecked = path
+                .alternatives()
+                .skip(checked.map_or(0, |checked_path| checked_path.1.len() + 1));
             unchecked.all(|way| !absorbs(first, &source_field(way)))
         };
         self.shows_fields(first) && self.columns.iter().all(was_checked)
@@ -250,7 +255,11 @@ mod tests {
             let mut successors: Successors = names.map(|name| (name.clone(), Some(name))).collect();
             successors.insert("a".to_owned(), successor.map(str::to_owned));
             let alteration = Alteration::between(&old, &entity(column), &successors);
-            assert_eq!(alteration.map(|alteration| alteration.spares_plain_records(&old)), expected, "{column}");
+            assert_eq!(
+                alteration.map(|alteration| alteration.spares_plain_records(&old)),
+                expected,
+                "{column}"
+            );
         }
     }
 }

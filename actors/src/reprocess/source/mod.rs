@@ -71,7 +71,8 @@ impl Verification<'_> {
             Error::new(code, format!("cannot verify stream {}: {e}", self.stream))
         })?;
         let compared = Box::pin(self.compare_after(Vec::new())).await?;
-        let ranges: BTreeSet<u16> = compared.iter().flat_map(|table| &table.ranges).copied().collect();
+        let ranges: BTreeSet<u16> =
+            compared.iter().flat_map(|table| &table.ranges).copied().collect();
         let after = match repairs && !ranges.is_empty() {
             true => Box::pin(self.compare_after(Vec::from_iter(ranges))).await?,
             false => Vec::new(),

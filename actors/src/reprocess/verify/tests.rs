@@ -203,7 +203,11 @@ async fn detects_rows_that_differ_from_bronze() {
         "{:?}",
         comparison.faults
     );
-    assert!(comparison.faults.iter().any(|f| f.ends_with("but not in the table")), "{:?}", comparison.faults);
+    assert!(
+        comparison.faults.iter().any(|f| f.ends_with("but not in the table")),
+        "{:?}",
+        comparison.faults
+    );
     w.end().await;
 }
 

@@ -98,7 +98,8 @@ pub(crate) fn watch(services: &Arc<Services>, record: &Record) -> Option<AbortOn
         let mut pause = COMPARE_EMPTY_EVERY;
         loop {
             tokio::time::sleep(pause).await;
-            let folder = build_here(&task_services, &record).and_then(|here| find(&task_services, &record, &here));
+            let folder = build_here(&task_services, &record)
+                .and_then(|here| find(&task_services, &record, &here));
             let compared = match folder {
                 Ok(Some(folder)) => folder.compare().await.map(|comparison| comparison.has_files),
                 Ok(None) => Ok(true),

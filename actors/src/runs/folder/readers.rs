@@ -84,7 +84,9 @@ pub(super) fn decide(sights: &BTreeMap<NodeId, Sight>, stored: &Nodes, recent: &
     let mut readers: Nodes =
         sights.iter().filter(|(node, sight)| reads(node, **sight)).map(|(node, _)| *node).collect();
     let missed = match sights[&origin] {
-        Sight::Files(origin_files) => having(&|sight| matches!(sight, Sight::Files(other) if other != origin_files)),
+        Sight::Files(origin_files) => {
+            having(&|sight| matches!(sight, Sight::Files(other) if other != origin_files))
+        }
         Sight::Empty => silent.into_iter().filter(may_read).collect(),
         _ => Nodes::new(),
     };

@@ -109,7 +109,8 @@ pub async fn answer(services: &Services, body: &[u8]) -> Result<Vec<u8>, Error> 
         serde_json::from_slice(body).map_err(malformed)?;
     let mut versions = services.catalog.store().subscribe();
     let caught_up = versions.wait_for(|applied| *applied >= version);
-    if !tokio::time::timeout(CATCH_UP_WITHIN, caught_up).await.is_ok_and(|outcome| outcome.is_ok()) {
+    if !tokio::time::timeout(CATCH_UP_WITHIN, caught_up).await.is_ok_and(|outcome| outcome.is_ok())
+    {
         return Err(Error::new(ErrorCode::Unavailable, "the node is behind the leader; retry"));
     }
     let record = unsaved.map_or_else(|| record(&services.catalog.view(), &key), Ok)?;
@@ -120,8 +121,7 @@ pub async fn answer(services: &Services, body: &[u8]) -> Result<Vec<u8>, Error> 
         Err(e) => return Err(e),
         Ok(source) if describes => {
             let streams = source.discover().await.map_err(unavailable)?;
-            let streams =
-                streams.into_iter().map(|info| (info.name, info.description)).collect();
+            let streams = streams.into_iter().map(|info| (info.name, info.description)).collect();
             let summary = source.test().await.map_err(unavailable)?;
             serde_json::to_vec(&Description { summary, streams })
         }

@@ -159,7 +159,8 @@ async fn start(
             format!("stream discovery for connector {:?} timed out", connector.name),
         )
     };
-    let discovered = tokio::time::timeout(DISCOVERY_TIMEOUT, source.discover()).await.map_err(late)?;
+    let discovered =
+        tokio::time::timeout(DISCOVERY_TIMEOUT, source.discover()).await.map_err(late)?;
     let discovered = discovered.map_err(|e| {
         Error::new(ErrorCode::Unavailable, Error::from(e))
             .within(|cause| format!("the source of {:?}: {cause}", connector.name))

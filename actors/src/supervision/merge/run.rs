@@ -381,8 +381,12 @@ impl Merge {
     ) -> Result<bool, WorkError> {
         let mut hand_over = self.take(&taken.table, commit).await?;
         if let Some(held_rows) = hand_over.held.take_if(|_| taken.session.count() == 1) {
-            let rows =
-                tasks::rows::take(&self.services, commit.tenant_id, held_rows.address, KeyRange::ALL);
+            let rows = tasks::rows::take(
+                &self.services,
+                commit.tenant_id,
+                held_rows.address,
+                KeyRange::ALL,
+            );
             hand_over = match Box::pin(rows).await {
                 Ok(batches) => CommittedBatch { batches, ..hand_over },
                 Err(error) => {
@@ -450,7 +454,9 @@ impl Merge {
         };
         let revised = self.revised_pack(table, commit)?;
         let is_reachable = |rows: &CommittedBatch| {
-            rows.held.as_ref().is_none_or(|held_rows| !self.services.tasks.avoids(held_rows.address.node))
+            rows.held
+                .as_ref()
+                .is_none_or(|held_rows| !self.services.tasks.avoids(held_rows.address.node))
         };
         match rows.filter(|rows| revised.is_none() && is_reachable(rows)) {
             Some(hand_over) => Ok(hand_over),

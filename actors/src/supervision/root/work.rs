@@ -67,15 +67,18 @@ pub fn work_of(view: &View<'_>, id: TenantId) -> Result<Option<Vec<Work>>> {
     let all = view.scan::<Tables>(&(id, Layer::Silver))?.into_iter().map(|(_, table)| table);
     let all = Vec::from_iter(all.filter(|table| table.buckets > 0));
     // The catalog assigns a child table together with its parent.
-    let follows =
-        |table: &&Table| table.parent.is_some() && all.iter().any(|parent| table.is_child_of(parent));
+    let follows = |table: &&Table| {
+        table.parent.is_some() && all.iter().any(|parent| table.is_child_of(parent))
+    };
     let (children, others): (Vec<&Table>, Vec<&Table>) = all.iter().partition(follows);
     for table in others {
         // Assign the bucket before the run's first commit, so that its rows can be routed.
         let is_fed = table.streams.iter().any(|s| fed.contains_key(s));
         let mut has_work = is_fed;
         let mut nodes = Vec::new();
-        for family_table in [&table].into_iter().chain(children.iter().filter(|of| of.is_child_of(table))) {
+        for family_table in
+            [&table].into_iter().chain(children.iter().filter(|of| of.is_child_of(table)))
+        {
             has_work = has_work || view.has_merge_work(family_table)?;
             nodes.push(view.get::<Buckets>(&(family_table.id, 0))?.and_then(|b| b.assigned));
         }

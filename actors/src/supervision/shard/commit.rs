@@ -109,7 +109,10 @@ impl PendingCommit {
             // The reader runs only as far ahead as the other nodes can hold rows. Otherwise it would
             // validate the excess itself, although it has the most work.
             let nodes = other_nodes(&services)?.len();
-            self.permits.iter_mut().filter_map(Arc::get_mut).for_each(|permit| permit.shrink(nodes));
+            self.permits
+                .iter_mut()
+                .filter_map(Arc::get_mut)
+                .for_each(|permit| permit.shrink(nodes));
         }
         for (table, mut batch) in rows {
             // If the table is unassigned or has moved, its merge will read Bronze instead.

@@ -104,8 +104,14 @@ impl Deliveries {
         begun: Begun,
         followed: Option<&FollowedPack>,
     ) {
-        if let Some(export_arrival) = begun.arrivals.iter().find(|arrival| arrival.file.export.is_some()) {
-            return self.add_export(export_arrival, first..first + bronze.num_rows() as u64, followed);
+        if let Some(export_arrival) =
+            begun.arrivals.iter().find(|arrival| arrival.file.export.is_some())
+        {
+            return self.add_export(
+                export_arrival,
+                first..first + bronze.num_rows() as u64,
+                followed,
+            );
         }
         let column = |name: &str| bronze.column_by_name(name)?.as_string_opt::<i32>();
         let Some((locations, keys)) = column("_location").zip(column("_source_key")) else {
@@ -113,7 +119,8 @@ impl Deliveries {
         };
         let arrivals: HashMap<&str, &Arrival> =
             begun.arrivals.iter().map(|arrival| (arrival.file.name.as_str(), arrival)).collect();
-        let files = begun.arrivals.iter().map(|arrival| arrival.file.clone()).filter(|file| file.size > 0);
+        let files =
+            begun.arrivals.iter().map(|arrival| arrival.file.clone()).filter(|file| file.size > 0);
         let mut new: HashMap<String, (LoadedFile, Option<Question>)> =
             files.map(|file| (file.name.clone(), (file, None))).collect();
         for question in begun.questions {
@@ -151,12 +158,20 @@ impl Deliveries {
                 compared: (self.has_siblings && is_stamped(&self.last)).then(BTreeMap::new),
                 is_staged: false,
             };
-            self.uncommitted.entry(number).and_modify(|delivery| delivery.extend(&part)).or_insert(part);
+            self.uncommitted
+                .entry(number)
+                .and_modify(|delivery| delivery.extend(&part))
+                .or_insert(part);
         }
     }
 
     /// Adds a batch of an export, all of whose files are one delivery.
-    fn add_export(&mut self, arrival: &Arrival, offsets: Range<u64>, followed: Option<&FollowedPack>) {
+    fn add_export(
+        &mut self,
+        arrival: &Arrival,
+        offsets: Range<u64>,
+        followed: Option<&FollowedPack>,
+    ) {
         if arrival.is_new {
             self.export = self.next;
             self.next += 1;
@@ -176,7 +191,10 @@ impl Deliveries {
             compared: None,
             is_staged: !self.is_load,
         };
-        self.uncommitted.entry(self.export).and_modify(|delivery| delivery.extend(&part)).or_insert(part);
+        self.uncommitted
+            .entry(self.export)
+            .and_modify(|delivery| delivery.extend(&part))
+            .or_insert(part);
     }
 
     /// Returns the parts for the next commit, except those that the ledger would drop at once.

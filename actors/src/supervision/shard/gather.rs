@@ -53,7 +53,9 @@ pub(super) async fn commit_loop(
             () = tokio::time::sleep_until(deadline.into()) => Some(ReaderEvent::Flush),
         };
         match next {
-            Some(ReaderEvent::Batch(checking)) => mismatch = Box::pin(admission.batch(checking)).await?,
+            Some(ReaderEvent::Batch(checking)) => {
+                mismatch = Box::pin(admission.batch(checking)).await?
+            }
             Some(ReaderEvent::Split(task)) => {
                 let split = task.await.map_err(validation_failed)??;
                 mismatch = Box::pin(admission.split(split)).await?;
@@ -370,8 +372,13 @@ impl CommitBuffer {
         self.await_commit().await?;
         let catalog = &self.committer.services.catalog;
         let current_shard = &self.shard;
-        let stored_shards = catalog.view().shards(current_shard.tenant_id, current_shard.connector_id, &current_shard.stream)?;
-        let is_new = |shard: &SourceShard| stored_shards.iter().all(|stored| stored.key != shard.key);
+        let stored_shards = catalog.view().shards(
+            current_shard.tenant_id,
+            current_shard.connector_id,
+            &current_shard.stream,
+        )?;
+        let is_new =
+            |shard: &SourceShard| stored_shards.iter().all(|stored| stored.key != shard.key);
         let next = shards.into_iter().filter(is_new).map(|s| (s.key, s.parents)).collect();
         let end = Command::EndShard { shard: current_shard.id, epoch: self.committer.epoch, next };
         catalog.propose("node", end).await?;

@@ -98,7 +98,9 @@ impl Undo {
         }
         self.column_notes = self.notes.len();
         match earlier_pack.filter(|pack| pack.hash() != chosen.hash()) {
-            Some(earlier_pack) => self.check_restored([&earlier_pack, &chosen], is_changed && !is_complete).await,
+            Some(earlier_pack) => {
+                self.check_restored([&earlier_pack, &chosen], is_changed && !is_complete).await
+            }
             None => Ok(()),
         }
     }
@@ -201,7 +203,8 @@ impl Undo {
         let earlier_entity = entity_of(packs[0], &self.table)?;
         let chosen = entity_of(packs[1], &self.table)?;
         let is_changed = operation.pack_before != operation.pack_after;
-        let why = if is_changed && !records.is_empty() && revision::reorders(earlier_entity, chosen) {
+        let why = if is_changed && !records.is_empty() && revision::reorders(earlier_entity, chosen)
+        {
             OTHER_KEY.to_owned()
         } else {
             let lost = self.losses(packs, records, is_strict).await?;

@@ -165,7 +165,10 @@ impl Prepared {
             let parameter = &self.parameters[operand.index];
             let is_open = !parameter.is_explicit && parameter.of == Type::TEXT;
             if is_open && open.len() < MAX_GUESSES && open.iter().all(|o| o.0 != operand.index) {
-                open.push((operand.index, if operand.is_factor { Type::FLOAT8 } else { Type::INTERVAL }));
+                open.push((
+                    operand.index,
+                    if operand.is_factor { Type::FLOAT8 } else { Type::INTERVAL },
+                ));
             }
         }
         let mut subsets: Vec<u32> = (1..1 << open.len()).collect();
@@ -216,7 +219,9 @@ impl Prepared {
         }
         for placeholder in self.template.placeholders.iter_mut().filter(|p| p.peer.is_some()) {
             let name = format!("${}", placeholder.index + 1);
-            let of = inferred.iter().find_map(|(inferred_name, of)| of.as_ref().filter(|_| *inferred_name == name));
+            let of = inferred
+                .iter()
+                .find_map(|(inferred_name, of)| of.as_ref().filter(|_| *inferred_name == name));
             let fits = |of: &Type| match &placeholder.expected {
                 // The step of a series of times is an interval.
                 Some(expected) if *expected == Type::INTERVAL => is_number(of),
@@ -346,7 +351,9 @@ impl Prepared {
         let both = described.iter().zip(columns);
         Ok(both
             .map(
-                |(earlier, now)| if earlier.of == now.of { now } else { earlier.clone().unconstrained() },
+                |(earlier, now)| {
+                    if earlier.of == now.of { now } else { earlier.clone().unconstrained() }
+                },
             )
             .collect())
     }

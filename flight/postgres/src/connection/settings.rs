@@ -22,7 +22,9 @@ impl Control for UserControl {
 
 fn shown(options: &Options, catalog: &str, name: &str) -> String {
     match (options.get(catalog, name), setting(name)) {
-        (value, Some(definition)) => definition.display(value.unwrap_or_else(|| definition.default.to_owned())),
+        (value, Some(definition)) => {
+            definition.display(value.unwrap_or_else(|| definition.default.to_owned()))
+        }
         (value, None) => value.unwrap_or_default(),
     }
 }

@@ -122,10 +122,11 @@ pub(crate) fn foreign_key_rows(
         None => all.sort_by(|a, b| a.from.cmp(&b.from)),
         Some(_) => all.sort_by(|a, b| a.to.cmp(&b.to)),
     }
-    let (parents, children): (Vec<_>, Vec<_>) = all.iter().map(|foreign_key| (&foreign_key.to, &foreign_key.from)).unzip();
-    let rules = all
-        .iter()
-        .flat_map(|foreign_key| foreign_key.from.columns.iter().map(|_| (foreign_key.update_rule, foreign_key.delete_rule)));
+    let (parents, children): (Vec<_>, Vec<_>) =
+        all.iter().map(|foreign_key| (&foreign_key.to, &foreign_key.from)).unzip();
+    let rules = all.iter().flat_map(|foreign_key| {
+        foreign_key.from.columns.iter().map(|_| (foreign_key.update_rule, foreign_key.delete_rule))
+    });
     let (updates, deletes): (Vec<u8>, Vec<u8>) = rules.unzip();
     let mut arrays = places(&caller.slug, &parents);
     arrays.extend(places(&caller.slug, &children));

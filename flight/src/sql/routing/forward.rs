@@ -236,7 +236,8 @@ impl Forwarded {
         let Origin { client, options } = self.read(&head.headers).ok_or_else(refused)?;
         head.uri = format!("/{}/{method}", Router::NAME).parse().map_err(|_| refused())?;
         head.extensions.insert(Connection::from_address(client));
-        head.extensions.insert(options.map_or(Hop::Home, |guest_options| Hop::Guest(Box::new(guest_options))));
+        head.extensions
+            .insert(options.map_or(Hop::Home, |guest_options| Hop::Guest(Box::new(guest_options))));
         Ok(())
     }
 }

@@ -37,8 +37,9 @@ impl ClusterHandler {
         let key_fingerprint = self.base.keys().current.fingerprint();
         let mut resealed = 0;
         loop {
-            let stale_secrets = find_stale_secrets(&self.base.services().catalog.view(), &key_fingerprint)
-                .map_err(Error::from)?;
+            let stale_secrets =
+                find_stale_secrets(&self.base.services().catalog.view(), &key_fingerprint)
+                    .map_err(Error::from)?;
             let is_last = stale_secrets.is_empty();
             let batch = reencrypt_batch(self.base.keys(), stale_secrets)?;
             resealed += batch.len() as u64;

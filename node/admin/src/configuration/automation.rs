@@ -158,7 +158,8 @@ fn require_known_issuer(cx: Context<'_>, provider: &str) -> Result<(), Error> {
     let issuer = provider["issuer"].as_str().unwrap_or_default();
     let view = cx.handler.base.services().catalog.view();
     for tenant in [cx.id(), cx.caller.principal.tenant_id] {
-        if view.get::<IdentityProviders>(&tenant)?.is_some_and(|provider| provider.issuer == issuer) {
+        if view.get::<IdentityProviders>(&tenant)?.is_some_and(|provider| provider.issuer == issuer)
+        {
             return Ok(());
         }
     }

@@ -120,7 +120,9 @@ impl Files {
         path: &str,
     ) -> Result<Option<BTreeMap<String, T>>, Error> {
         let Some(all) = self.take_yaml::<BTreeMap<String, Value>>(path)? else { return Ok(None) };
-        let read = |(name, value)| typed(&format!("{path}: {name}"), value).map(|typed_value| (name, typed_value));
+        let read = |(name, value)| {
+            typed(&format!("{path}: {name}"), value).map(|typed_value| (name, typed_value))
+        };
         all.into_iter().map(read).collect::<Result<_, _>>().map(Some)
     }
 

@@ -43,7 +43,8 @@ impl TableHandler {
     ) -> Result<pb::Table, Error> {
         let mut message = convert::table(table);
         if table.layer == Layer::Silver && table.buckets > 0 && table.parent.is_none() {
-            message.held_files = table.streams.iter().filter_map(|stream| held_files.get(stream)).sum();
+            message.held_files =
+                table.streams.iter().filter_map(|stream| held_files.get(stream)).sum();
         }
         if table.layer == Layer::Silver
             && authorize(&caller.principal, Action::ReadQuality, table.tenant_id).is_ok()
@@ -102,7 +103,10 @@ impl TableHandler {
     ) -> Result<pb::DescribeTableResponse, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ListTables)?;
         let table = self.base.table(caller.tenant.id, &request.get_ref().table)?;
-        if self.base.listing(&caller)?.is_some_and(|session| !session.is_granted(table.layer, &table.name))
+        if self
+            .base
+            .listing(&caller)?
+            .is_some_and(|session| !session.is_granted(table.layer, &table.name))
         {
             return Err(not_found(format_args!("table {:?}", request.get_ref().table)));
         }

@@ -125,7 +125,8 @@ fn written_by(all: &[Feed], wanted: impl Fn(&Connector) -> bool) -> String {
 fn key_columns(entity: &Entity) -> Vec<String> {
     let column = |path: &Path| {
         let def = entity.key_column(path)?;
-        let is_same = matches!(&def.source, FieldSource::Path(source_path, _) if source_path == path);
+        let is_same =
+            matches!(&def.source, FieldSource::Path(source_path, _) if source_path == path);
         (is_same && def.name == def.display_name()).then(|| match def.kind {
             FieldType::Text => format!("nullif(trim(\"{}\"), '')", def.name),
             _ => format!("\"{}\"", def.name),
@@ -187,7 +188,10 @@ impl UniqueKeyHandler {
         }
         // A check that fails is repeated after the same interval.
         let last_duplicates = last.map_or(0, |last| last.duplicates);
-        checked.insert(table.id, LastCheck { at: Instant::now(), rows: 0, duplicates: last_duplicates });
+        checked.insert(
+            table.id,
+            LastCheck { at: Instant::now(), rows: 0, duplicates: last_duplicates },
+        );
         let tenant = services.catalog.view().get::<Tenants>(&table.tenant_id)?;
         let Some((tenant, pack)) = tenant.zip(self.base.defining_pack(table)?) else {
             return Ok(());

@@ -74,7 +74,9 @@ impl IdentityHandler {
         let named = tenant.filter(|_| is_named);
         let selection = named.map(|tenant| format!("&tenant={}", tenant.slug)).unwrap_or_default();
         let console = pb::ConsoleApproval {
-            base_url: provider.and_then(|provider| provider.options.console_url).unwrap_or_default(),
+            base_url: provider
+                .and_then(|provider| provider.options.console_url)
+                .unwrap_or_default(),
             listener: self.facts.console_address.clone(),
             path: format!("/approve?code={code}&login={method}{selection}"),
         };

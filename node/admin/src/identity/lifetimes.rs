@@ -150,11 +150,11 @@ impl IdentityHandler {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
         let view = self.base.services().catalog.view();
         let tenant = caller.tenant.id;
-        let long_lived = match sign_in_limit(&view, tenant)?.filter(|_| caller.can(Action::ManageTokens))
-        {
-            Some(seconds) => exceeding(&view, tenant, requested_expiry(seconds, now_us()))?,
-            None => Vec::new(),
-        };
+        let long_lived =
+            match sign_in_limit(&view, tenant)?.filter(|_| caller.can(Action::ManageTokens)) {
+                Some(seconds) => exceeding(&view, tenant, requested_expiry(seconds, now_us()))?,
+                None => Vec::new(),
+            };
         self.describe_limit(&view, &caller, &long_lived)
     }
 
@@ -186,7 +186,8 @@ impl IdentityHandler {
     ) -> Result<pb::TokenLimit, Error> {
         let by = &caller.principal;
         let tenant = caller.tenant.id;
-        let caller_allowance = allowance(view, (by.tenant_id, by.token_id))?.filter(|_| by.tenant_id == tenant);
+        let caller_allowance =
+            allowance(view, (by.tenant_id, by.token_id))?.filter(|_| by.tenant_id == tenant);
         let seconds = view.get::<TokenLimits>(&tenant)?;
         Ok(pb::TokenLimit {
             seconds: seconds.unwrap_or(0),

@@ -77,8 +77,12 @@ impl IdentityHandler {
             return Err(ended());
         }
         self.check_passwords_allowed(user.tenant_id)?;
-        self.set_password(user, &credentials.new_password, Credential::Token((token.tenant_id, token.id)))
-            .await
+        self.set_password(
+            user,
+            &credentials.new_password,
+            Credential::Token((token.tenant_id, token.id)),
+        )
+        .await
     }
 
     pub(super) async fn prove_password(

@@ -108,11 +108,13 @@ fn parse_options(settings: &pb::IdentityProvider) -> Result<ProviderOptions, Err
     if !settings.domains.is_empty() && settings.default_roles.is_empty() {
         return Err(invalid("domains restrict only the default roles, and there are none"));
     }
-    let email_claim = Some(settings.email_claim.as_str()).filter(|name| !["", "email"].contains(name));
+    let email_claim =
+        Some(settings.email_claim.as_str()).filter(|name| !["", "email"].contains(name));
     if email_claim.is_some() && !settings.trust_email {
         return Err(invalid("providers verify only the claim email; another needs --trust-email"));
     }
-    let console_url = Some(settings.console_url.trim_end_matches('/')).filter(|url| !url.is_empty());
+    let console_url =
+        Some(settings.console_url.trim_end_matches('/')).filter(|url| !url.is_empty());
     let is_origin = |url: reqwest::Url| {
         matches!(url.scheme(), "http" | "https") && url.path() == "/" && is_plain(url)
     };

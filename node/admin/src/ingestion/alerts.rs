@@ -96,8 +96,10 @@ impl AlertHandler {
             let is_newest =
                 seen.insert((resolves.unwrap_or(kind).to_owned(), alert.subject.clone()));
             let is_condition = CONDITIONS.iter().any(|pair| pair.0 == kind || pair.1 == kind);
-            let is_open =
-                is_newest && resolves.is_none() && !is_condition && !dismissed.contains(&alert_group);
+            let is_open = is_newest
+                && resolves.is_none()
+                && !is_condition
+                && !dismissed.contains(&alert_group);
             let is_current = alert.at >= oldest || LASTING.contains(&kind);
             let fits = open.len() < MAX_OPEN || !listed.contains(&alert_group);
             if is_open && is_current && fits && !self.is_resolved(tenant, &alert)? {

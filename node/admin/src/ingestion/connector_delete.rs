@@ -141,7 +141,8 @@ impl ConnectorHandler {
             let digest = digest.transpose()?;
             // Earlier releases stored no digest, and always passed the rows on.
             let is_unknown = digest.is_none() && !digests.is_empty() && old.id == last.id;
-            let is_same = digest.as_ref().map_or(digests.is_empty(), |digest| digests.contains(digest));
+            let is_same =
+                digest.as_ref().map_or(digests.is_empty(), |digest| digests.contains(digest));
             if (is_unknown || is_same) && aws_account(old) == aws_account(&new) {
                 new.config_json = with_default_scope(new.config_json, old.key_scope());
                 let warning = "it takes over the rows; if the account differs, set a new key_scope before a run";

@@ -46,7 +46,10 @@ impl ConnectorHandler {
             let available: Vec<_> = kinds.iter().map(|k| k.name()).collect();
             Error::new(
                 ErrorCode::InvalidArgument,
-                format!("unknown connector kind {name:?}; available kinds: {}", available.join(", ")),
+                format!(
+                    "unknown connector kind {name:?}; available kinds: {}",
+                    available.join(", ")
+                ),
             )
         })
     }
@@ -163,7 +166,9 @@ impl ConnectorHandler {
         }
         let tables = view.tables(tenant)?;
         drop(view);
-        for table in tables.iter().filter(|table| table.buckets > 0 && table.streams.contains(&stream)) {
+        for table in
+            tables.iter().filter(|table| table.buckets > 0 && table.streams.contains(&stream))
+        {
             let Some(hash) = &table.pack else { continue };
             let pack = self.base.services().packs.pack(&self.base.services().catalog, hash)?;
             if pack.entities_for(&stream).any(|entity| entity.decisions().is_positional) {

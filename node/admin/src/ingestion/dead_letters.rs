@@ -148,7 +148,9 @@ impl DeadLetterHandler {
         let replay_runs =
             self.run_indexes.find(&self.base.services().catalog, tenant.id, vec![replays]).await?;
         let mut ids = vec![quote::literal(run)];
-        ids.extend(replay_runs.iter().flatten().map(|replay| quote::literal(&replay.id.to_string())));
+        ids.extend(
+            replay_runs.iter().flatten().map(|replay| quote::literal(&replay.id.to_string())),
+        );
         Ok(Some(format!("ingestion_run_id IN ({})", ids.join(", "))))
     }
 
@@ -287,8 +289,13 @@ impl DeadLetterHandler {
         );
         let mut letters = self.selected_letters(&caller.tenant, &sql).await?;
         self.mark_letters(&caller.tenant, &mut History::default(), &mut letters).await?;
-        close_resolved(self.base.services(), caller.tenant.id, &mut letters, &[Accepted, Superseded])
-            .await?;
+        close_resolved(
+            self.base.services(),
+            caller.tenant.id,
+            &mut letters,
+            &[Accepted, Superseded],
+        )
+        .await?;
         // A record's dead letters share its ingestion time, so prefer the open one, which is
         // newest.
         letters.sort_by_key(|letter| (!letter.open, letter.closed_as == REPLAYED));

@@ -29,7 +29,8 @@ pub(super) async fn describe(
     tables.retain(|table| table.buckets > 0 && table.parent.is_none());
     for table in tables.iter().filter(|table| table.streams.contains(&run.entity)) {
         let deliveries = catalog.view().deliveries_to(table)?;
-        let open_question = deliveries.into_iter().filter(|of| counts(of)).find_map(|of| of.question);
+        let open_question =
+            deliveries.into_iter().filter(|of| counts(of)).find_map(|of| of.question);
         let Some(open_question) = open_question else { continue };
         let name = &table.name;
         let why = match Box::pin(rule_question(base.services(), table)).await? {

@@ -160,7 +160,9 @@ async fn close_corrected(
             let message = format!("cannot compare dead letters with later files: {e}");
             Error::new(ErrorCode::Unavailable, message)
         })?;
-        for (_, letter) in letters.into_iter().filter(|(offset, _)| corrected_offsets.contains(offset)) {
+        for (_, letter) in
+            letters.into_iter().filter(|(offset, _)| corrected_offsets.contains(offset))
+        {
             close(letter, RESOLVED);
             closed += 1;
         }

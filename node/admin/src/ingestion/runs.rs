@@ -211,7 +211,8 @@ impl ConnectorHandler {
         let mut message = self.run_message(&run);
         if run.has_held {
             let id = run.id;
-            let hold_notice = super::held::describe(&self.base, &run, move |of: &Delivery| of.run == id);
+            let hold_notice =
+                super::held::describe(&self.base, &run, move |of: &Delivery| of.run == id);
             message.held = hold_notice.await?.unwrap_or_default();
         }
         Ok(message)

@@ -92,7 +92,8 @@ pub(super) async fn follow(
     }
     let now = cluster_us();
     let current = definitions(handler, tenant)?;
-    if let Some(same) = last.as_ref().filter(|attempt| attempt.definitions == current && now < attempt.retry_at)
+    if let Some(same) =
+        last.as_ref().filter(|attempt| attempt.definitions == current && now < attempt.retry_at)
     {
         return Ok(Some(same.retry_at));
     }
@@ -149,8 +150,9 @@ async fn replace(
 ) -> Result<(), Error> {
     let name = old.pack.name();
     let new = handler.packs.pack_or_files(tenant.id, name, builtin_files(name))?;
-    let has_setting =
-        |pack: &LoadedPack| pack.pack.settings().list().any(|[setting, ..]| setting == IMPLIED_STAGES);
+    let has_setting = |pack: &LoadedPack| {
+        pack.pack.settings().list().any(|[setting, ..]| setting == IMPLIED_STAGES)
+    };
     let mut settings = Vec::new();
     if tenant.compatibility < Some(Release::V0_4) && has_setting(&new) && !has_setting(old) {
         let value = false.to_string();

@@ -92,7 +92,9 @@ pub(super) fn of_interest(expr: &mut Expr, rules: Rules) -> Vec<&mut Expr> {
             let subtracts = *op == Operator::Minus && !is_constant(right) && !rules.is_model;
             let mut both = vec![left.as_mut(), right.as_mut()];
             both.retain(|operand| {
-                divides || subtracts && is_shifted(operand) || computes(op) && may_be_real(operand, rules)
+                divides
+                    || subtracts && is_shifted(operand)
+                    || computes(op) && may_be_real(operand, rules)
             });
             both
         }
@@ -329,8 +331,9 @@ impl Rewrite<'_> {
     }
 
     fn require_flat(&self, list: &Expr) -> Outcome {
-        match self.types.is(list, |of| element(of).is_some_and(|element_type| matches!(element_type, Held::List(_))))
-        {
+        match self.types.is(list, |of| {
+            element(of).is_some_and(|element_type| matches!(element_type, Held::List(_)))
+        }) {
             true if !self.rules.is_model => ControlFlow::Break(NESTED_ADVICE),
             _ => ControlFlow::Continue(()),
         }

@@ -63,7 +63,9 @@ pub(super) async fn rewrite(
                     policy.condition = condition;
                     // Binding a broken policy again would make it admit rows.
                     let title = policy_title(table, name);
-                    if policy.bound().is_some() && broken.iter().all(|broken_policy| broken_policy.title != title) {
+                    if policy.bound().is_some()
+                        && broken.iter().all(|broken_policy| broken_policy.title != title)
+                    {
                         policy.binding = None;
                     }
                 }

@@ -80,7 +80,8 @@ pub(super) fn set_string(expr: &mut Expr, text: String) {
 fn reorders(select: &Select) -> bool {
     let mut joins = select.from.iter().flat_map(|from| &from.joins);
     select.projection.iter().any(|selected| matches!(selected, SelectItem::Wildcard(_)))
-        && joins.any(|join| matches!(constraint(&join.join_operator), Some(JoinConstraint::Using(_))))
+        && joins
+            .any(|join| matches!(constraint(&join.join_operator), Some(JoinConstraint::Using(_))))
 }
 
 fn is_position(key: &Expr) -> bool {

@@ -66,7 +66,10 @@ fn with_sequences(key: &str, view: &SavedRelation) -> Result<SavedRelation, Erro
 /// Returns the stored name and the highest value of the type of a column's sequence.
 fn integer_type(table: &Value, column: &str) -> (&'static str, i64) {
     let mut columns = table["columns"].as_array().into_iter().flatten();
-    match columns.find(|described| described[0] == column).and_then(|described| described[1].as_str()) {
+    match columns
+        .find(|described| described[0] == column)
+        .and_then(|described| described[1].as_str())
+    {
         Some("Int16") => ("Small", i16::MAX.into()),
         Some("Int32") => ("Integer", i32::MAX.into()),
         _ => ("Big", i64::MAX),

@@ -93,8 +93,9 @@ impl BookmarkHandler {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let mut all = self.own_bookmarks(&caller)?;
         all.sort_by_cached_key(|(_, bookmark)| bookmark.name.to_lowercase());
-        let all =
-            all.into_iter().map(|(key, bookmark)| describe(&key, bookmark, &caller.principal.email));
+        let all = all
+            .into_iter()
+            .map(|(key, bookmark)| describe(&key, bookmark, &caller.principal.email));
         let r = request.get_ref();
         let key = |b: &pb::Bookmark| pages::key(&[&b.name.to_lowercase(), &b.id]);
         let (bookmarks, next_page_token) = page(all.collect(), r.page_size, &r.page_token, key)?;

@@ -175,8 +175,11 @@ impl GrantHandler {
             None => vec![format!("{role}: all rows, raw data and files, without masks")],
         };
         for table_access in session.table_access(request.get_ref().all).await? {
-            let basis =
-                if table_access.grants.is_empty() { role.clone() } else { table_access.grants.join("; ") };
+            let basis = if table_access.grants.is_empty() {
+                role.clone()
+            } else {
+                table_access.grants.join("; ")
+            };
             access.tables.push(pb::TableAccess {
                 table: table_access.table,
                 own_privileges: table_access.user_privileges,

@@ -64,7 +64,9 @@ impl Found {
         let message = match &self.source {
             Source::User(key, _) if self.is_owned_by(caller) => return Ok(key.clone()),
             Source::User(..) => "only its owner can change a report; save a copy".to_owned(),
-            Source::Pack(pack_report) => format!("the pack {} defines this report; save a copy", pack_report.pack),
+            Source::Pack(pack_report) => {
+                format!("the pack {} defines this report; save a copy", pack_report.pack)
+            }
         };
         Err(Error::new(ErrorCode::PermissionDenied, message))
     }
@@ -127,7 +129,8 @@ impl Reader {
 }
 
 fn of_packs(packs: &[Arc<LoadedPack>], definitions: &Definitions) -> Vec<PackReport> {
-    let pinned = Vec::from_iter(packs.iter().map(|loaded| (loaded.pack.name(), loaded.files.as_slice())));
+    let pinned =
+        Vec::from_iter(packs.iter().map(|loaded| (loaded.pack.name(), loaded.files.as_slice())));
     report::of_packs(&pinned, definitions, BUILTIN)
 }
 
@@ -257,7 +260,9 @@ impl ReportHandler {
     ) -> Result<Vec<pb::Report>, Error> {
         let reader = Reader::new(self.base.session_of(caller, None)?)?;
         let mut all = self.listed_reports(caller, &reader, false)?;
-        all.retain(|stored| stored.report.blocks.iter().any(|block| block.headline.contains(&page)));
+        all.retain(|stored| {
+            stored.report.blocks.iter().any(|block| block.headline.contains(&page))
+        });
         all.sort_by_cached_key(Found::sort_key);
         all.iter().map(|stored| self.report_message(caller, stored, Some(&reader))).collect()
     }
@@ -366,13 +371,22 @@ impl ReportHandler {
         let mut all = self.user_reports(caller, with_shared)?;
         all.extend(of_packs(&reader.packs, &reader.definitions).into_iter().map(Found::of_pack));
         all.retain(|stored| {
-            stored.is_owned_by(caller) || stored.report.blocks.iter().any(|block| reader.may_read(block))
+            stored.is_owned_by(caller)
+                || stored.report.blocks.iter().any(|block| reader.may_read(block))
         });
         Ok(all)
     }
 
-    pub(crate) fn whole_report(&self, caller: &Caller, stored: &Found) -> Result<pb::Report, Error> {
-        self.report_message(caller, stored, Some(&Reader::new(self.base.session_of(caller, None)?)?))
+    pub(crate) fn whole_report(
+        &self,
+        caller: &Caller,
+        stored: &Found,
+    ) -> Result<pb::Report, Error> {
+        self.report_message(
+            caller,
+            stored,
+            Some(&Reader::new(self.base.session_of(caller, None)?)?),
+        )
     }
 
     /// Without a reader, the message has no definition and no gaps.

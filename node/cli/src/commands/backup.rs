@@ -131,7 +131,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 .await
                 .map_err(Error::from)?;
             let listing = archive::list(&store).await?;
-            let unreadable = listing.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect();
+            let unreadable =
+                listing.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect();
             list(ctx, &listing.backups.iter().map(backup_message).collect::<Vec<_>>(), unreadable)
         }
         Cmd::List { .. } => {

@@ -52,7 +52,8 @@ pub(crate) async fn run(ctx: &Context, name: &str, yes: bool) -> Result<(), Erro
         DeleteConnectorRequest { tenant, connector: id.clone(), request_id: String::new() };
     let warning =
         admin.delete_connector(request).await.map_err(|s| explain(&s))?.into_inner().warning;
-    let warning_line = if warning.is_empty() { String::new() } else { format!("\nwarning: {warning}") };
+    let warning_line =
+        if warning.is_empty() { String::new() } else { format!("\nwarning: {warning}") };
     let again = ", and a new connector of the same name and source will update it";
     ctx.out.summary(
         &format!("deleted connector {name} ({id}); ingested data is kept{again}{warning_line}"),

@@ -29,7 +29,10 @@ pub(crate) async fn link(ctx: &Context) -> Result<String, Error> {
 }
 
 /// Returns the given address of the console, or else that of the connected node's.
-pub(super) async fn address(ctx: &Context, configured_url: Option<String>) -> Result<String, Error> {
+pub(super) async fn address(
+    ctx: &Context,
+    configured_url: Option<String>,
+) -> Result<String, Error> {
     if let Some(url) = configured_url {
         return Ok(url.trim_end_matches('/').to_owned());
     }

@@ -174,7 +174,8 @@ fn confirm_plan(ctx: &Context, plan: &api::SubjectErasurePlan) -> Result<(), Err
     show_remains(ctx, plan);
     let listed = |count: fn(&api::SubjectErasureTable) -> u64| {
         let tables = plan.tables.iter().filter(|table| count(table) > 0);
-        let counts = Vec::from_iter(tables.map(|table| format!("{} in {}", count(table), table.table)));
+        let counts =
+            Vec::from_iter(tables.map(|table| format!("{} in {}", count(table), table.table)));
         if counts.is_empty() { "none".to_owned() } else { counts.join(", ") }
     };
     let what = format!(
@@ -230,9 +231,13 @@ fn show_match(ctx: &Context, table: &str, column: &str, rows: u64) {
 
 /// Lists what the user must judge, and the catalog records that change.
 fn show_remains(ctx: &Context, plan: &api::SubjectErasurePlan) {
-    for table in plan.tables.iter().filter(|table| table.rows + table.cleared == 0 && table.files > 0) {
-        ctx.out
-            .remark(&format!("{} loses any rows that were computed from the subject's", table.table));
+    for table in
+        plan.tables.iter().filter(|table| table.rows + table.cleared == 0 && table.files > 0)
+    {
+        ctx.out.remark(&format!(
+            "{} loses any rows that were computed from the subject's",
+            table.table
+        ));
     }
     for matched in &plan.matches {
         show_match(ctx, &matched.table, &matched.column, matched.rows);
@@ -288,7 +293,12 @@ async fn follow(ctx: &Context, mut erasure: api::SubjectErasure) -> Result<(), E
     }
     for matched in content["matches"].as_array().into_iter().flatten() {
         let name = |member: &str| matched[member].as_str().unwrap_or_default();
-        show_match(ctx, name("table"), name("column"), matched["rows"].as_u64().unwrap_or_default());
+        show_match(
+            ctx,
+            name("table"),
+            name("column"),
+            matched["rows"].as_u64().unwrap_or_default(),
+        );
     }
     let text = format!(
         "erasure {number} rewrote {} files, and the rescan found none of the subject's rows; print \

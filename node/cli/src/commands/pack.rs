@@ -123,7 +123,8 @@ pub(crate) enum Cmd {
 
 /// Returns the files of a built-in pack.
 fn builtin(name: &str) -> Option<Vec<PackFile>> {
-    let (_, files) = lakewright_server::packs::BUILTIN.iter().find(|(builtin_name, _)| *builtin_name == name)?;
+    let (_, files) =
+        lakewright_server::packs::BUILTIN.iter().find(|(builtin_name, _)| *builtin_name == name)?;
     let file = |(path, content): &(&str, &str)| PackFile {
         path: (*path).to_owned(),
         content: content.as_bytes().to_vec(),

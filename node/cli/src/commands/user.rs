@@ -160,7 +160,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 let request = api::GetUserRequest { tenant: tenant.clone(), user: email.clone() };
                 let response = admin.get_user(request).await;
                 r.extend(
-                    response.is_err_and(|s| s.code() == tonic::Code::NotFound).then_some(Role::Viewer),
+                    response
+                        .is_err_and(|s| s.code() == tonic::Code::NotFound)
+                        .then_some(Role::Viewer),
                 );
             }
             if !r.is_empty() {

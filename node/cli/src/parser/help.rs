@@ -91,8 +91,8 @@ pub(crate) fn parse(arguments: impl IntoIterator<Item = OsString>) -> Result<Cli
         let word =
             e.get(ContextKind::InvalidSubcommand).map(ToString::to_string).unwrap_or_default();
         let mut before = arguments.iter().take_while(|argument| **argument != *word);
-        let is_nested =
-            before.any(|argument| GROUPS.iter().flat_map(|group| group.1).any(|name| argument == name));
+        let is_nested = before
+            .any(|argument| GROUPS.iter().flat_map(|group| group.1).any(|name| argument == name));
         let meant = SYNONYMS.iter().find(|(_, words)| !is_nested && words.contains(&word.as_str()));
         if let Some((name, _)) = meant {
             e.insert(ContextKind::SuggestedSubcommand, ContextValue::String((*name).to_owned()));

@@ -247,7 +247,8 @@ async fn fill(cx: &Context, mut subject: Subject, body: &mut Comparison) -> Resu
     body.words = subject.ask.words();
     body.can_trace = body.passport.can_trace_question(&subject.ask.question);
     let stories = Box::pin(Stories::of(cx, &subject.ask, &comparison, [from, to])).await?;
-    body.answer = Some(answer(cx, &subject, &comparison, [from, to], body.can_trace, stories.as_ref()));
+    body.answer =
+        Some(answer(cx, &subject, &comparison, [from, to], body.can_trace, stories.as_ref()));
     Ok(())
 }
 
@@ -268,7 +269,8 @@ fn answer(
     };
     for group in &comparison.contributors {
         let key: Value = serde_json::from_str(&group.key_json).unwrap_or_default();
-        let keys = Vec::from_iter(comparison.by.iter().map(|by| key[by].as_str().map(str::to_owned)));
+        let keys =
+            Vec::from_iter(comparison.by.iter().map(|by| key[by].as_str().map(str::to_owned)));
         let cell = subject.ask.cell(&subject.ask.metrics[0].name, &keys);
         let null = |by: &String| if comparison.masked.contains(by) { HIDDEN } else { "(none)" };
         let names: Vec<&str> =
@@ -312,7 +314,12 @@ fn answer(
             .replace(&comparison.to_condition, &to.label())
     };
     Answer {
-        group: comparison.by.iter().map(|name| subject.dimension(name)).collect::<Vec<_>>().join(", "),
+        group: comparison
+            .by
+            .iter()
+            .map(|name| subject.dimension(name))
+            .collect::<Vec<_>>()
+            .join(", "),
         figures: [
             (from.label(), subject.number(&comparison.before)),
             (to.label(), subject.number(&comparison.after)),

@@ -152,7 +152,8 @@ fn mark(payload: &[u8], culprit: Option<&str>) -> Vec<Piece> {
     for chunk in payload.utf8_chunks() {
         let text = chunk.valid();
         let mut from = 0;
-        for (at, occurrence) in culprit.into_iter().flat_map(|culprit| text.match_indices(culprit)) {
+        for (at, occurrence) in culprit.into_iter().flat_map(|culprit| text.match_indices(culprit))
+        {
             let end = at + occurrence.len();
             if !text[..at].ends_with(char::is_alphanumeric)
                 && !text[end..].starts_with(char::is_alphanumeric)

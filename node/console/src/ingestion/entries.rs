@@ -215,7 +215,8 @@ async fn render(cx: &Context, sheet: &Sheet) -> Result<Response> {
     let entered = columns.iter().filter(|column| is_entered(column));
     let mut inputs = Vec::from_iter(entered.map(|column| input(sheet, column, &accounts)));
     for input in inputs.iter_mut().filter(|input| input.name == "account") {
-        let account_names = Vec::from_iter(accounts.iter().map(|account| account[0].as_str())).join(", ");
+        let account_names =
+            Vec::from_iter(accounts.iter().map(|account| account[0].as_str())).join(", ");
         input.hint = format!("A new name, or one of {account_names}");
     }
     let names = Vec::from_iter(columns.iter().map(|column| identifier(&column.name))).join(", ");

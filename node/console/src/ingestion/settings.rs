@@ -80,7 +80,10 @@ async fn packs(cx: &Context) -> Result<Vec<Pack>> {
     let mut packs = Vec::new();
     for pack in stored.into_iter().filter(|pack| pack.pinned_by.contains(&cx.tenant())) {
         let configured = optional(cx.admin().configure_pack(configuring(cx, &pack.name)).await)?;
-        let Some(configured) = configured.filter(|configured| !configured.settings.is_empty()) else { continue };
+        let Some(configured) = configured.filter(|configured| !configured.settings.is_empty())
+        else {
+            continue;
+        };
         let request =
             pb::GetPackRequest { tenant: cx.tenant(), pack: configured.pack, prefer_pinned: false };
         let files = cx.admin().get_pack(request).await?.into_inner().files;
@@ -89,7 +92,8 @@ async fn packs(cx: &Context) -> Result<Vec<Pack>> {
         let entities = String::from_utf8_lossy(&entities.content);
         let mut settings = Vec::new();
         let mut model = None;
-        for pb::PackSetting { name, value, default_value: default, accepts } in configured.settings {
+        for pb::PackSetting { name, value, default_value: default, accepts } in configured.settings
+        {
             if name == EMBEDDING_MODEL {
                 model = Some(value);
             } else {

@@ -71,9 +71,14 @@ impl Upload {
     pub async fn pending(cx: &Context) -> Result<Vec<Self>> {
         let mut listed = waiting::list(&cx.session.backend.lake, &own_prefix(cx)?).await?;
         listed.retain(|listed_upload| listed_upload.reservation().is_some());
-        let reads = stream::iter(listed.into_iter().rev()).map(|listed_upload| Self::read(cx, listed_upload.folder));
+        let reads = stream::iter(listed.into_iter().rev())
+            .map(|listed_upload| Self::read(cx, listed_upload.folder));
         let all: Vec<_> = reads.buffered(READS).try_collect().await?;
-        Ok(all.into_iter().flatten().filter(|upload| upload.state().step() != Step::Loaded).collect())
+        Ok(all
+            .into_iter()
+            .flatten()
+            .filter(|upload| upload.state().step() != Step::Loaded)
+            .collect())
     }
 
     pub fn state(&self) -> &State {

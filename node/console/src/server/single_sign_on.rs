@@ -68,6 +68,7 @@ pub(super) async fn finish(
         cookies.remove(&mut onward, name);
     }
     let [code, state, error] = ["code", "state", "error"].map(|name| query.get(name).to_owned());
-    let callback = pb::ProviderCredentials { flow: cookies.get(FLOW).to_owned(), code, state, error };
+    let callback =
+        pb::ProviderCredentials { flow: cookies.get(FLOW).to_owned(), code, state, error };
     page.sign_in(&backend, Credentials::Provider(callback), onward).await
 }

@@ -86,7 +86,8 @@ async fn dead_letters(
     entity: Option<&str>,
     limit: usize,
 ) -> Result<Vec<Vec<String>>, Error> {
-    let entity_filter = entity.map(|name| format!("AND (entity IS NULL OR entity = {})", literal(name)));
+    let entity_filter =
+        entity.map(|name| format!("AND (entity IS NULL OR entity = {})", literal(name)));
     let entity_filter = entity_filter.unwrap_or_default();
     let query = |filter: &str| {
         format!(

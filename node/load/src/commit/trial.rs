@@ -31,7 +31,8 @@ fn add_reasons(summary: &mut Summary<'_>, letters: &RecordBatch, inputs: &[Input
         ["location", "detail", "source_key", "entity"].map(|name| letters[name].as_string::<i32>());
     let parent = summary.parent_entity();
     let all = locations.iter().zip(details).zip(keys).zip(entities);
-    let parent_letters = all.filter(|(_, entity)| parent.is_none() || entity.is_none() || *entity == parent);
+    let parent_letters =
+        all.filter(|(_, entity)| parent.is_none() || entity.is_none() || *entity == parent);
     for (((location, detail), key), _) in parent_letters.take(MAX_KEYS) {
         let [location, detail, key] = [location, detail, key].map(Option::unwrap_or_default);
         summary.add_reason(location, detail, key, inputs);

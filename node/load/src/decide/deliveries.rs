@@ -115,7 +115,8 @@ pub(super) fn provisional(to: &Destination, examined: &Examined) -> Result<Store
         return Stored::new(new_pack(&examined.table, examined.identity), &to.name, None);
     };
     // Planning reports why the files do not fit.
-    if let Ok(Some(files)) = extend_pack(&examined.table, stored.files.clone(), true).map(|m| m.files)
+    if let Ok(Some(files)) =
+        extend_pack(&examined.table, stored.files.clone(), true).map(|m| m.files)
     {
         stored.update(files)?;
     }

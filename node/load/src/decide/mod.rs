@@ -356,7 +356,8 @@ impl Job<'_> {
             *is_revised = untyped.is_some();
         }
         if !inputs.is_empty() {
-            let notices = Box::pin(self.check_values(&to, &target, &examined.table, replaces)).await?;
+            let notices =
+                Box::pin(self.check_values(&to, &target, &examined.table, replaces)).await?;
             examined.notices.extend(notices);
         }
         let type_changes =

@@ -153,7 +153,9 @@ impl Job<'_> {
                 }
                 stored.reject_invalid(&def.name)?;
             }
-            examined.notices.push(format!("column {} rejects invalid values from now on", field.name));
+            examined
+                .notices
+                .push(format!("column {} rejects invalid values from now on", field.name));
             *field = rest;
             strays.rejected.push(at);
         }

@@ -82,7 +82,8 @@ impl Job<'_> {
         let mut notices: Vec<String> =
             columns.filter_map(|def| misfits(target, inferred, def)).collect();
         if replaces && table.rows > 0 {
-            let names: Vec<String> = inferred.fields.iter().map(|field| field.from.clone()).collect();
+            let names: Vec<String> =
+                inferred.fields.iter().map(|field| field.from.clone()).collect();
             notices.extend(self.check_emptied(to, target, target.lacking(&names)).await?);
         }
         Ok(notices)

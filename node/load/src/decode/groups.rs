@@ -209,7 +209,9 @@ impl Group {
             first_line.config["header"] = Value::from("1");
             let Ok(mut group) = Box::pin(Self::of(first_line)).await else { continue };
             let with_header = group.inputs.remove(0);
-            if stored.known_names(&with_header.columns) > detected.max(with_header.columns.len() / 2) {
+            if stored.known_names(&with_header.columns)
+                > detected.max(with_header.columns.len() / 2)
+            {
                 *input = with_header;
             }
         }

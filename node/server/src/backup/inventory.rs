@@ -392,7 +392,8 @@ async fn names(
     };
     if since < i64::MAX {
         let mut note = |(.., id): (TableId, u64, u32, FileId), entry: FileEntry| {
-            known_ids.extend(written_at(&entry.file.path).is_some_and(|at| at >= since).then_some(id));
+            known_ids
+                .extend(written_at(&entry.file.path).is_some_and(|at| at >= since).then_some(id));
         };
         match catalog.each::<EndedFiles>(&(), &mut note) {
             // The lost file of the archive is reported by itself.

@@ -34,7 +34,8 @@ impl Config {
     /// Returns the cache sizes. An explicit setting overrides a cache's share.
     pub fn caches(&self) -> Caches {
         let parts = |n: u64| ByteSize(self.node.total_cache_bytes.0 / PARTS * n);
-        let or_parts = |configured: ByteSize, n: u64| if configured.0 == 0 { parts(n) } else { configured };
+        let or_parts =
+            |configured: ByteSize, n: u64| if configured.0 == 0 { parts(n) } else { configured };
         let store = or_parts(self.node.cache_bytes, 20);
         let tenths = |n: u64| ByteSize(store.0 / 10 * n);
         // By default, the filters of 100 million keys fit.

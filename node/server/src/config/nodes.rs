@@ -22,7 +22,10 @@ pub(super) fn take(file: &mut Layer, faults: &mut Vec<SettingError>) -> BTreeMap
     for (id, sections) in nodes {
         match sections {
             Value::Dict(_, dict) if id.parse::<u64>().is_ok() => {
-                layers.insert(id.clone(), Layer { name: format!("{} [nodes.{id}]", file.name), dict });
+                layers.insert(
+                    id.clone(),
+                    Layer { name: format!("{} [nodes.{id}]", file.name), dict },
+                );
             }
             _ => fault(format!("nodes.{id}")),
         }

@@ -63,7 +63,8 @@ fn one_budget_is_divided_among_all_caches() {
     let of_store = key_index.0 + footers.0 + deletions.0 + manifests.0;
     let others = catalog_log.0 + catalog_state.0 + packs.0 + pack_keys.0 + search.0 + models.0;
     assert_eq!((of_store, of_store + others), (46 << 20, 256 << 20));
-    let overridden = caches(&[("node.total_cache_bytes", "256MiB"), ("search.cache_bytes", "4GiB")]);
+    let overridden =
+        caches(&[("node.total_cache_bytes", "256MiB"), ("search.cache_bytes", "4GiB")]);
     assert_eq!(overridden, Caches { search: ByteSize(4 << 30), ..small });
     // The explicit defaults of earlier releases give the cache sizes of those releases.
     let printed = [

@@ -38,7 +38,8 @@ pub fn begin_founding(data: &Path) -> Result<(), Error> {
 /// # Errors
 /// Returns `Conflict` if the store already belongs to a cluster.
 pub async fn refuse_taken(config: &Config) -> Result<(), Error> {
-    let Some(marker) = ClusterMarker::find(&store_config(config)).await.map_err(Error::from)? else {
+    let Some(marker) = ClusterMarker::find(&store_config(config)).await.map_err(Error::from)?
+    else {
         return Ok(());
     };
     let id = config.node.id;

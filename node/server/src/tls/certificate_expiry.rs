@@ -119,7 +119,9 @@ mod tests {
         let certificates = used(ClientTls::new(&clients).unwrap(), None);
         assert_eq!(certificates.len(), 1);
         assert_eq!(Some(&certificates[0].file), clients.cert.as_ref());
-        assert!((certificates[0].ends)() > SystemTime::UNIX_EPOCH + Duration::from_secs(1_700_000_000));
+        assert!(
+            (certificates[0].ends)() > SystemTime::UNIX_EPOCH + Duration::from_secs(1_700_000_000)
+        );
         assert!(used(None, None).is_empty());
     }
 }

@@ -152,7 +152,8 @@ impl ServerIdentity {
             files.split_at_checked(2).ok_or("expected a certificate file and a key file")?;
         let chain = certificates(&pair[0]).map_err(|e| format!("the certificate {e}"))?;
         let valid_until = chain_expiry(&chain)?;
-        let end_point = chain.first().and_then(|certificate| channel_binding::end_point(certificate));
+        let end_point =
+            chain.first().and_then(|certificate| channel_binding::end_point(certificate));
         let key = PrivateKeyDer::from_pem_slice(&pair[1])
             .map_err(|e| format!("the private key is not valid PEM: {e}"))?;
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());

@@ -99,7 +99,8 @@ pub fn observe(
 ) -> Vec<Finding> {
     if records == 0 {
         // Empty polls would otherwise make every enum value expire within a day.
-        let seen = history.values.values_mut().flat_map(|column_values| column_values.last.values_mut());
+        let seen =
+            history.values.values_mut().flat_map(|column_values| column_values.last.values_mut());
         seen.for_each(|run| *run += 1);
     }
     let findings = [cadence::observe(history, records, now), scale::observe(history, profile)];
@@ -178,7 +179,8 @@ fn finding(kind: &'static str, what: &str, mut descriptions: Vec<String>) -> Opt
     let more = descriptions.len().saturating_sub(MAX_LISTED);
     descriptions.truncate(MAX_LISTED);
     let rest = if more > 0 { format!(", and {more} more") } else { String::new() };
-    (!descriptions.is_empty()).then(|| Finding { kind, text: format!("{what}{}{rest}", descriptions.join(", ")) })
+    (!descriptions.is_empty())
+        .then(|| Finding { kind, text: format!("{what}{}{rest}", descriptions.join(", ")) })
 }
 
 /// Returns each column's null rate in parts per million, if there are enough records.

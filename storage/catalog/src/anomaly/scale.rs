@@ -16,7 +16,9 @@ fn factor(distance: u64) -> u64 {
 /// Checks the numeric columns of a run, and adds them to the history.
 pub(super) fn observe(history: &mut History, profile: &EntityProfile) -> Option<Finding> {
     let mut descriptions = Vec::new();
-    for (column, magnitude) in profile.magnitudes.iter().filter(|(_, magnitude)| magnitude.count >= MIN_ROWS) {
+    for (column, magnitude) in
+        profile.magnitudes.iter().filter(|(_, magnitude)| magnitude.count >= MIN_ROWS)
+    {
         let last = history.magnitudes.entry(column.clone()).or_default();
         let mean = magnitude.sum / magnitude.count;
         let usual = median(last.clone());

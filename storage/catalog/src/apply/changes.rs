@@ -127,7 +127,8 @@ impl Changes<'_, '_> {
             let key = S::decode_key(&raw)?;
             let read =
                 |bytes: Option<Vec<u8>>| bytes.map(|b| summarize(&key, S::decode(&b)?)).transpose();
-            differences.extend(compare(read(self.tx.before_command(&raw)?)?, read(self.tx.raw(&raw)?)?));
+            differences
+                .extend(compare(read(self.tx.before_command(&raw)?)?, read(self.tx.raw(&raw)?)?));
         }
         self.descriptions.extend(shorten(differences));
         Ok(())

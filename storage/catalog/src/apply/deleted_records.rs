@@ -51,7 +51,10 @@ fn revoke_in_schema(tx: &mut Tx<'_>, tenant: TenantId, grant: &Grant) -> Done {
     for (key, mut deleted) in tx.scan::<DeletedTables>(&tenant)? {
         if grant.on == Securable::Schema(deleted.address().0.to_owned()) {
             let on = deleted.securable();
-            deleted.rules.entry(&grant.to, &on).retain(|privilege| !grant.privileges.contains(privilege));
+            deleted
+                .rules
+                .entry(&grant.to, &on)
+                .retain(|privilege| !grant.privileges.contains(privilege));
             tx.put::<DeletedTables>(&key, &deleted)?;
         }
     }

@@ -81,7 +81,8 @@ pub(super) fn follow(tx: &mut Tx<'_>, table: &Table, name: Option<&str>) -> Resu
         rules.masks.retain(|mask| kept.iter().any(|(_, other)| mask.concerns(other)));
         let old = named(&table.name);
         let old_grants = rules.grants.iter().filter(|grant| grant.on == old);
-        let old_privileges: Vec<(Grantee, _)> = old_grants.map(|g| (g.to.clone(), g.privileges.clone())).collect();
+        let old_privileges: Vec<(Grantee, _)> =
+            old_grants.map(|g| (g.to.clone(), g.privileges.clone())).collect();
         rules.grants.retain(|grant| grant.on != old);
         let security = rules.row_security.remove(&format!("silver.{}", table.name));
         let Some(name) = name else {
@@ -111,7 +112,8 @@ fn keep_revocations(
     grants: Vec<(Grantee, BTreeSet<Privilege>)>,
 ) {
     for (to, privileges) in grants {
-        if rules.grant(&to, table).is_some_and(|default| !default.privileges.is_subset(&privileges)) {
+        if rules.grant(&to, table).is_some_and(|default| !default.privileges.is_subset(&privileges))
+        {
             rules.entry(&to, table).retain(|privilege| privileges.contains(privilege));
         }
     }
@@ -144,7 +146,8 @@ fn suspend_presets(rules: &mut AccessRules, table: &str, security: &RowSecurity)
     for (name, group) in &mut rules.groups {
         let Some(granted) = &mut group.preset else { continue };
         let to = Grantee::Group(name.clone());
-        if granted.remove(table) && security.policies.values().any(|policy| policy.to.contains(&to)) {
+        if granted.remove(table) && security.policies.values().any(|policy| policy.to.contains(&to))
+        {
             rules.grants.retain(|grant| match &grant.on {
                 Securable::Table(schema, name)
                     if grant.to == to && grant.privileges.contains(&Privilege::Select) =>
@@ -192,7 +195,9 @@ pub(super) fn follow_commit(
     brought: Option<AccessRules>,
 ) -> Result<(), ApplyError> {
     if let Some(new) = brought {
-        return amend(tx, c.tenant, |stored| *stored = AccessRules { revision: stored.revision, ..new });
+        return amend(tx, c.tenant, |stored| {
+            *stored = AccessRules { revision: stored.revision, ..new }
+        });
     }
     let masks = c.records.as_ref().map(|records| &records.masks);
     if let Some(masks) = masks.filter(|masks| **masks != MaskSuccession::default()) {
@@ -290,7 +295,8 @@ pub(super) fn keep_limits(
     let follows_copies = tx.supports(Feature::QueryExposure)?;
     for hash in replaced.into_iter().filter(|hash| **hash != new.hash) {
         let Some(old) = tx.get::<Packs>(hash)? else { continue };
-        let pack_tables = Vec::from_iter(tables().filter(|table| table.pack.as_ref() == Some(hash)));
+        let pack_tables =
+            Vec::from_iter(tables().filter(|table| table.pack.as_ref() == Some(hash)));
         amend(tx, tenant, |rules| {
             ColumnMask::keep(&mut rules.masks, &old, new, &pack_tables);
             if follows_copies && !rules.masks.is_empty() {

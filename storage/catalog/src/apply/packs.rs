@@ -140,7 +140,8 @@ pub(super) fn retain_recent(
     let recent = versions.split_off(versions.len().saturating_sub(KEPT_VERSIONS));
     let marts = tx.scan::<Tables>(&(tenant, Layer::Gold))?;
     let deleted = tx.scan::<DeletedTables>(&tenant)?;
-    let built = || marts.iter().map(|mart| &mart.1).chain(deleted.iter().map(|entry| &entry.1.table));
+    let built =
+        || marts.iter().map(|mart| &mart.1).chain(deleted.iter().map(|entry| &entry.1.table));
     let mut kept = Vec::new();
     for hash in versions {
         if built().any(|table| table.pack.as_ref() == Some(&hash)) {

@@ -127,7 +127,8 @@ fn in_table(tx: &mut Tx<'_>, table: Table, rename: &TableRename) -> Done {
 fn require_idle(tx: &Tx<'_>, table: &Table) -> Done {
     for ((tenant, name), _) in tx.scan::<OpenOperations>(&table.tenant_id)? {
         let occupant = tx.get::<Tables>(&(tenant, Layer::Silver, name.clone()))?;
-        if occupant.is_some_and(|occupant| occupant.id == table.id || table.is_child_of(&occupant)) {
+        if occupant.is_some_and(|occupant| occupant.id == table.id || table.is_child_of(&occupant))
+        {
             let message = format!("table {name} is being changed; try again when that has ended");
             return refuse(ErrorCode::Conflict, message);
         }

@@ -81,7 +81,10 @@ impl Slot {
             Self::Day(content_hash) => {
                 let created = (envelope.request.is_some() && result.is_ok())
                     .then(|| CreatedObject { id: envelope.command.created_id(), at });
-                tx.put::<Answers>(&id, &Answer { content_hash, reply: reply.clone(), made: created })?;
+                tx.put::<Answers>(
+                    &id,
+                    &Answer { content_hash, reply: reply.clone(), made: created },
+                )?;
                 tx.put::<AnswerExpiry>(&((at + DAY_US) as u64, id), &())?;
             }
             Self::Recent(stamp) => {

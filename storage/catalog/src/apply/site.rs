@@ -49,7 +49,9 @@ pub(super) fn apply(tx: &mut Tx<'_>, command: &SiteCommand) -> Result<Reply, App
         SiteCommand::Resume(_) if site.is_undecided() => {
             return Rejection::LakeUndecided.refuse(&[]);
         }
-        SiteCommand::Resume(integration) => resume(tx, &mut site, |paused| paused.integration == *integration)?,
+        SiteCommand::Resume(integration) => {
+            resume(tx, &mut site, |paused| paused.integration == *integration)?
+        }
     }
     tx.put::<Sites>(&String::new(), &site)?;
     Ok(Reply::Done)
@@ -139,7 +141,8 @@ pub(super) fn check_status(
 ) -> Result<(), ApplyError> {
     let mut site = current(tx)?;
     let integration = Integration::Connector(connector.tenant_id, connector.id);
-    let Some(paused) = site.paused.iter_mut().find(|paused| paused.integration == integration) else {
+    let Some(paused) = site.paused.iter_mut().find(|paused| paused.integration == integration)
+    else {
         return Ok(());
     };
     if *status == ConnectorStatus::Active {

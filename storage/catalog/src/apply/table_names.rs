@@ -89,7 +89,8 @@ fn move_publication(tx: &mut Tx<'_>, table: &Table, old: &TableName, new: &Table
             directory = displaced.directory;
         }
         // A new revision is announced again.
-        let revision = if publication.current.is_some() { tx.version } else { publication.revision };
+        let revision =
+            if publication.current.is_some() { tx.version } else { publication.revision };
         let moved = Publication { name: new.clone(), revision, ..publication.clone() };
         tx.put::<Publications>(&new.key(), &moved)?;
     }

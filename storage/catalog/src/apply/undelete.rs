@@ -109,7 +109,8 @@ fn save_rules(deleted: &mut DeletedTable, mut all: AccessRules) {
     saved_rules.row_security.extend(all.row_security.remove_entry(&name));
     saved_rules.table_masks.extend(all.masks_on((&schema, &relation)).into_iter().cloned());
     saved_rules.masks.extend(all.masks.into_iter().filter(|mask| mask.concerns(table)));
-    all.groups.retain(|_, group| group.preset.as_ref().is_some_and(|preset| preset.contains(&name)));
+    all.groups
+        .retain(|_, group| group.preset.as_ref().is_some_and(|preset| preset.contains(&name)));
     deleted.presets.extend(all.groups.into_keys());
 }
 
@@ -117,7 +118,8 @@ fn policy_inputs(
     tx: &Tx<'_>,
     deleted: &DeletedTable,
 ) -> Result<BTreeMap<String, TableId>, ApplyError> {
-    let policies = deleted.rules.row_security.values().flat_map(|security| security.policies.values());
+    let policies =
+        deleted.rules.row_security.values().flat_map(|security| security.policies.values());
     let mut inputs = BTreeMap::new();
     for read in policies.filter_map(RowPolicy::bound).flat_map(|names| names.reads.keys()) {
         let Some(name) = read.strip_prefix("silver.") else { continue };
@@ -131,7 +133,8 @@ fn policy_inputs(
 fn check_policies(tx: &Tx<'_>, deleted: &mut DeletedTable) -> Done {
     let now = policy_inputs(tx, deleted)?;
     let is_changed = |read: &&String| now.get(*read) != deleted.policy_inputs.get(*read);
-    for policy in deleted.rules.row_security.values_mut().flat_map(|security| security.policies.values_mut())
+    for policy in
+        deleted.rules.row_security.values_mut().flat_map(|security| security.policies.values_mut())
     {
         if let Some(read) = policy.bound().and_then(|names| names.reads.keys().find(is_changed)) {
             let cause = format!("{read} is no longer the table that it was written for");
@@ -150,7 +153,8 @@ fn return_rules(deleted: &DeletedTable, all: &mut AccessRules) {
         let mut saved_privileges = held(&deleted.rules, &to, &on);
         let now = held(all, &to, &on);
         // Outside Silver, grants stay under the name, where they may have been revoked.
-        saved_privileges.retain(|privilege| deleted.table.layer == Layer::Silver || now.contains(privilege));
+        saved_privileges
+            .retain(|privilege| deleted.table.layer == Layer::Silver || now.contains(privilege));
         if saved_privileges != now {
             *all.entry(&to, &on) = saved_privileges;
         }

@@ -41,7 +41,8 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
     let pinned = c.pack.as_ref().map(|pack| &pack.hash).or(c.replaces.as_ref());
     let stored_versions = tx.get::<ViewVersions>(&c.tenant)?.unwrap_or_default();
     // This reads all Gold tables, which most changes of rows can skip.
-    let adds = c.pack.is_some() || c.tables.iter().any(|table| !stored_versions.contains(&table.pack.hash));
+    let adds = c.pack.is_some()
+        || c.tables.iter().any(|table| !stored_versions.contains(&table.pack.hash));
     if let Some(pinned) = pinned.filter(|_| adds || !c.drops.is_empty()) {
         retain_recent(tx, c.tenant, pinned)?;
     }

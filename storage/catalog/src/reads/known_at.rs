@@ -190,7 +190,8 @@ impl View<'_> {
     /// Returns the watermark of a bucket's last merge before an instant, or 0.
     pub fn merged_before(&self, table: &Table, bucket: u32, at: i64) -> Result<CommitSeq> {
         let key = |n| (table.id, bucket, CommitSeq(n));
-        let boundary = self.bisect::<SilverCommits>(key, |key| key.2.0, |c| c.committed_at >= at)?;
+        let boundary =
+            self.bisect::<SilverCommits>(key, |key| key.2.0, |c| c.committed_at >= at)?;
         Ok(CommitSeq(boundary.before.map_or(0, |(seq, _)| seq)))
     }
 

@@ -192,7 +192,9 @@ impl View<'_> {
                 let key = (table.id, bucket, CommitSeq(middle));
                 match self.previous::<SilverCommits>(&(table.id, bucket), &key)? {
                     Some((_, commit)) if commit.version > version => high = middle - 1,
-                    earlier => (low, merged_to) = (middle, earlier.map_or(merged_to, |(_, c)| c.to)),
+                    earlier => {
+                        (low, merged_to) = (middle, earlier.map_or(merged_to, |(_, c)| c.to))
+                    }
                 }
             }
             lowest = merged_to;

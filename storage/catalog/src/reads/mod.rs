@@ -148,7 +148,8 @@ impl View<'_> {
         let mut replaced = Vec::new();
         let Some(shard) = self.get::<Shards>(&id)? else { return Ok(replaced) };
         let connector = self.get::<Connectors>(&(shard.tenant_id, shard.connector_id))?;
-        let Some(connector) = connector.filter(|connector| connector.configured_scope().is_some()) else {
+        let Some(connector) = connector.filter(|connector| connector.configured_scope().is_some())
+        else {
             return Ok(replaced);
         };
         for (_, old) in self.scan::<Connectors>(&shard.tenant_id)? {

@@ -180,8 +180,9 @@ impl AccessRules {
         let waiting: BTreeSet<String> = waiting.collect();
         let former = self.vacated.remove(&format!("silver.{}", table.name));
         let former_columns = former.map(|former| former.exposure.columns).unwrap_or_default();
-        let has_lost =
-            waiting.intersection(&former_columns).any(|name| columns(entity).all(|column| column.name != *name));
+        let has_lost = waiting
+            .intersection(&former_columns)
+            .any(|name| columns(entity).all(|column| column.name != *name));
         for field in columns(entity) {
             let is_named = self.table_masks.remove(&ColumnName::new(address, &field.name));
             let may_be_renamed = has_lost && !former_columns.contains(&field.name);

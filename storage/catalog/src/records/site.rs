@@ -29,7 +29,11 @@ pub struct Place {
 impl Place {
     /// Returns whether at most one part differs, as after a rename, a remount or a new container.
     pub fn matches(&self, other: &Self) -> bool {
-        if self.created_at.zip(other.created_at).is_some_and(|(created_at, other_created_at)| created_at != other_created_at) {
+        if self
+            .created_at
+            .zip(other.created_at)
+            .is_some_and(|(created_at, other_created_at)| created_at != other_created_at)
+        {
             return false;
         }
         let is_same_inode = self.inode.is_some() && self.inode == other.inode;

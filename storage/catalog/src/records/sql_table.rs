@@ -87,7 +87,8 @@ impl AccessRules {
     /// Applies the changes of one commit. A former name keeps its mask, for the earlier copies.
     pub fn follow_masks(&mut self, succession: &MaskSuccession) {
         self.table_masks.extend(succession.adopted.iter().cloned());
-        let masked = succession.renamed.iter().filter(|rename| self.table_masks.contains(&rename.from));
+        let masked =
+            succession.renamed.iter().filter(|rename| self.table_masks.contains(&rename.from));
         let names = Vec::from_iter(masked.map(|rename| rename.to.clone()));
         self.table_masks.extend(names);
     }

@@ -159,8 +159,9 @@ impl AccessRules {
             let key = format!("{schema}.{to}");
             let on = Securable::Table(schema.clone(), to.clone());
             let security = change.qualified_from().and_then(|from| before.row_security.get(&from));
-            let fits =
-                |old: &Exposure| exposure.is_within(old) && security.is_none_or(|security| !security.is_enabled);
+            let fits = |old: &Exposure| {
+                exposure.is_within(old) && security.is_none_or(|security| !security.is_enabled)
+            };
             match self.vacated.remove(&key) {
                 // A relation that returns brings its present rules.
                 Some(old) if from.is_some() && old.renamed_to.as_ref() == Some(&key) => {
@@ -174,18 +175,19 @@ impl AccessRules {
             if from_schema != schema {
                 // It keeps the default privileges of its former schema, and gains no others.
                 let former = Securable::Table(from_schema.to_owned(), from.to_owned());
-                let defaults =
-                    [from_schema, schema].map(|schema_name| Securable::NewTables(schema_name.to_owned()));
+                let defaults = [from_schema, schema]
+                    .map(|schema_name| Securable::NewTables(schema_name.to_owned()));
                 for default in before.grants.iter().filter(|grant| defaults.contains(&grant.on)) {
-                    let former_privileges = before.grant(&default.to, &former).map(|grant| grant.privileges.clone());
+                    let former_privileges =
+                        before.grant(&default.to, &former).map(|grant| grant.privileges.clone());
                     *self.entry(&default.to, &on) = former_privileges.unwrap_or_default();
                 }
             }
             for grant in before.grants_on(from_schema, from) {
                 *self.entry(&grant.to, &on) = grant.privileges;
             }
-            if let Some(inherited) =
-                security.filter(|security| security.is_enabled || !self.row_security.contains_key(&key))
+            if let Some(inherited) = security
+                .filter(|security| security.is_enabled || !self.row_security.contains_key(&key))
             {
                 self.row_security.insert(key, inherited.clone());
             }

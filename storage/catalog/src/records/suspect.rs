@@ -28,9 +28,10 @@ impl SourceInput {
     /// differently after a restart, so that holds until it has passed this one.
     pub fn covers(self, other: Self) -> bool {
         match (self, other) {
-            (Self::Records { shard, until, .. }, Self::Records { shard: other_shard, from, .. }) => {
-                shard == other_shard && from < until
-            }
+            (
+                Self::Records { shard, until, .. },
+                Self::Records { shard: other_shard, from, .. },
+            ) => shard == other_shard && from < until,
             _ => self == other,
         }
     }

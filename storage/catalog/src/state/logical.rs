@@ -16,7 +16,9 @@ impl CatalogStore {
     /// A logical value, its pieces joined.
     pub(crate) fn logical(&self, key: &[u8]) -> Result<Option<Vec<u8>>> {
         match self.physical(key)? {
-            None => Ok(self.cold(key, |cold_key| cold_key == key, 1)?.pop().map(|(_, value)| value)),
+            None => {
+                Ok(self.cold(key, |cold_key| cold_key == key, 1)?.pop().map(|(_, value)| value))
+            }
             Some(v) => self.join(key, &v).map(Some),
         }
     }

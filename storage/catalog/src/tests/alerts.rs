@@ -60,7 +60,9 @@ fn a_tenant_keeps_its_newest_ten_thousand_alerts() {
                 Command::RaiseAlert(Alert::new(tenant(), "k", n.to_string(), "m")),
             )
         };
-        w.apply((0..1_005).map(|n| encode_command(&envelope(entry * 1_005 + n)).unwrap()).collect());
+        w.apply(
+            (0..1_005).map(|n| encode_command(&envelope(entry * 1_005 + n)).unwrap()).collect(),
+        );
     }
     let view = w.store.view();
     let kept = view.scan::<Alerts>(&tenant()).unwrap();

@@ -59,7 +59,8 @@ fn an_anomalous_run_raises_one_alert_per_kind() {
             == (Some(odd), Some(connector()), "c/thing"))
     );
     let prefix = format!("run {odd} of c/s is unlike the last ones for thing: ");
-    let texts: Vec<&str> = raised.iter().map(|a| a.message.strip_prefix(&prefix).unwrap()).collect();
+    let texts: Vec<&str> =
+        raised.iter().map(|a| a.message.strip_prefix(&prefix).unwrap()).collect();
     assert_eq!(
         texts,
         [

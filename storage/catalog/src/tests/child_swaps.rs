@@ -79,8 +79,13 @@ fn a_parent_and_its_child_are_swapped_together_or_not_at_all() {
     let mut w = revising(LEVEL);
     let parent = emptied(&w, silver());
     let child_rebuild = emptied(&w, child());
-    let both =
-        |child_rebuild| step(OperationStep::SwapWithChildren(parent.clone(), Effect::default(), vec![child_rebuild]));
+    let both = |child_rebuild| {
+        step(OperationStep::SwapWithChildren(
+            parent.clone(),
+            Effect::default(),
+            vec![child_rebuild],
+        ))
+    };
     assert_eq!(w.refused(Command::Rebuild(child_rebuild.clone())), ErrorCode::Conflict);
     let mut fenced = child_rebuild.clone();
     if let RebuildCommand::Swap { commit, .. } = &mut fenced {

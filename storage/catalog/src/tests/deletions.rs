@@ -207,8 +207,12 @@ fn nothing_is_left_of_a_deleted_tenant() {
 
     // Cleanup completes only when a pass finds nothing after the grace period.
     let erasure = |w: &World| w.store.view().get::<Erasures>(&tenant()).unwrap().unwrap();
-    let look =
-        |count| Command::Erased { tenant: tenant(), found: count, objects: count, bytes: 10 * count };
+    let look = |count| Command::Erased {
+        tenant: tenant(),
+        found: count,
+        objects: count,
+        bytes: 10 * count,
+    };
     w.done(look(7));
     w.done(look(0));
     assert!(erasure(&w).gone_at.is_none() && !erasure(&w).is_due(w.now));

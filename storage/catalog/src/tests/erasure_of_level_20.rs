@@ -31,7 +31,9 @@ pub(super) fn remaining_keys(
     }
     for (key, user) in collector.under::<Users>(&tenant)? {
         let password = crate::records::Password::key(&user);
-        collector.keys.extend(catalog.get::<Passwords>(&password)?.map(|_| Passwords::key(&password)));
+        collector
+            .keys
+            .extend(catalog.get::<Passwords>(&password)?.map(|_| Passwords::key(&password)));
         collector.keys.extend([UserEmails::key(&(user.email, tenant)), Users::key(&key)]);
     }
     for (key, shard) in collector.under::<SourceShards>(&tenant)? {

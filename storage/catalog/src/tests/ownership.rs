@@ -139,15 +139,21 @@ fn the_records_of_a_tenant_cover_every_owned_space_and_no_other_tenant() {
     let w = populated();
     let tenant_records = records_of(&w, tenant());
     let owned = SPACES.iter().filter(|space| !matches!(space.owners[..], [Owner::Cluster]));
-    let unseen =
-        owned.map(|space| space.name).filter(|name| tenant_records.values().all(|r| r.space != *name));
+    let unseen = owned
+        .map(|space| space.name)
+        .filter(|name| tenant_records.values().all(|r| r.space != *name));
     assert_eq!(unseen.collect::<Vec<_>>(), [Erasures::NAME, FinalUsages::NAME]);
-    assert!(tenant_records.contains_key(&Buckets::key(&(TableId(id(0x7002)), 0))), "of a dropped table");
+    assert!(
+        tenant_records.contains_key(&Buckets::key(&(TableId(id(0x7002)), 0))),
+        "of a dropped table"
+    );
 
     let system = w.store.view().cluster().unwrap().unwrap().system_tenant;
     let others = records_of(&w, system);
     assert!(!others.is_empty());
-    let shared = others.iter().filter(|(key, r)| tenant_records.contains_key(*key) && r.space != Packs::NAME);
+    let shared = others
+        .iter()
+        .filter(|(key, r)| tenant_records.contains_key(*key) && r.space != Packs::NAME);
     assert_eq!(shared.map(|(_, record)| record.space).collect::<Vec<_>>(), [""; 0]);
 }
 

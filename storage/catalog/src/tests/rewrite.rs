@@ -64,7 +64,10 @@ fn a_folded_bronze_file_is_replaced_at_the_same_addresses() {
     let view = w.store.view();
     let shard = view.get::<Shards>(&shard).unwrap().unwrap();
     let entries = view.bronze_lookup(&shard, 0, 8).unwrap().entries;
-    assert_eq!(entries.iter().map(|e| files.contains(&e.file.id)).collect::<Vec<_>>(), [true, false]);
+    assert_eq!(
+        entries.iter().map(|e| files.contains(&e.file.id)).collect::<Vec<_>>(),
+        [true, false]
+    );
     invariants::check_all(&view).unwrap();
 }
 

@@ -51,7 +51,11 @@ fn a_place_survives_one_change_but_not_two() {
         ("a", "staging", 2, false),
         ("snapshot", "staging", 1, false),
     ] {
-        assert_eq!(original.matches(&place(url, server, Some(inode))), is_same, "{url} on {server}");
+        assert_eq!(
+            original.matches(&place(url, server, Some(inode))),
+            is_same,
+            "{url} on {server}"
+        );
     }
     let created = |at| Place { created_at: Some(at), ..original.clone() };
     assert!(!created(1).matches(&created(2)));

@@ -204,7 +204,8 @@ impl<'a> Expansion<'a> {
         let is_local = draft.has_metric(name)
             || draft.shape.columns.contains(name)
             || self.path.last().is_some_and(|user| is_builtin(&user.origin.pack));
-        let (at, used) = find(drafts, model.or(is_local.then_some(draft.model.name.as_str())), name)?;
+        let (at, used) =
+            find(drafts, model.or(is_local.then_some(draft.model.name.as_str())), name)?;
         let other = &drafts[at];
         check_timing(timing, &other.model)?;
         let shared = other.dimensions();
@@ -265,7 +266,8 @@ impl<'a> Expansion<'a> {
     fn timing(&self, raw: &RawMetric, outer: Timing) -> Result<Timing, String> {
         let inner_timing = raw.timing.value;
         check_timing(inner_timing, &self.draft.model)?;
-        let conflict = || format!("`{outer}` cannot be applied to {}, which has `{inner_timing}`", raw.name);
+        let conflict =
+            || format!("`{outer}` cannot be applied to {}, which has `{inner_timing}`", raw.name);
         let selects_rows = |timing: Timing| timing.at.is_some() || timing.window.is_some();
         let repeats_at = inner_timing.at.is_some() && inner_timing.at == outer.at;
         if selects_rows(inner_timing) && selects_rows(outer) && !repeats_at {
@@ -277,7 +279,11 @@ impl<'a> Expansion<'a> {
             (Some(_), Some(_)) => return Err(conflict()),
             (inner_timing, outer) => inner_timing.or(outer),
         };
-        Ok(Timing { at: inner_timing.at.or(outer.at), window: inner_timing.window.or(outer.window), ago })
+        Ok(Timing {
+            at: inner_timing.at.or(outer.at),
+            window: inner_timing.window.or(outer.window),
+            ago,
+        })
     }
 
     /// One grain allows all grains, and a join's key allows the columns that it supplies.
@@ -298,8 +304,12 @@ impl<'a> Expansion<'a> {
         }
         for join in &model.joins {
             // A key column that is not a dimension, such as `catalog`, cannot be listed.
-            let key: Vec<_> =
-                join.on.iter().map(|(_, model_column)| model_column).filter(|c| dimensions.contains(c)).collect();
+            let key: Vec<_> = join
+                .on
+                .iter()
+                .map(|(_, model_column)| model_column)
+                .filter(|c| dimensions.contains(c))
+                .collect();
             if !key.is_empty() && key.iter().all(|column| allowed.contains(column.as_str())) {
                 allowed.extend(join.take.iter().map(|(name, _)| name.as_str()));
             }

@@ -213,7 +213,10 @@ impl Draft<'_> {
             let supplies = |join: &&Join| join.take.iter().any(|(name, _)| *name == column);
             let Some(join) = self.model.joins.iter().find(supplies) else { return Ok(None) };
             let new = || Box::new(Joined { table: join.table.clone(), key: Vec::new() });
-            joined_table.get_or_insert_with(new).key.extend(join.on.iter().map(|(_, model_column)| model_column.clone()));
+            joined_table
+                .get_or_insert_with(new)
+                .key
+                .extend(join.on.iter().map(|(_, model_column)| model_column.clone()));
         }
         Ok(joined_table)
     }
@@ -240,7 +243,8 @@ impl Draft<'_> {
         let mut take = Vec::new();
         for (joined_column, model_column) in &raw.on {
             joined.require(&table, joined_column).map_err(|why| {
-                model_column.error(format!("`on` has the form {{JOINED_COLUMN: MODEL_COLUMN}}, and {why}"))
+                model_column
+                    .error(format!("`on` has the form {{JOINED_COLUMN: MODEL_COLUMN}}, and {why}"))
             })?;
             on.push((joined_column.clone(), self.column(model_column)?));
         }
@@ -284,7 +288,9 @@ impl Draft<'_> {
     fn add_dates(&mut self, dates: &Dates<'_>, zone: &str) -> Result<(), String> {
         for (table, column) in dates.iter().filter(|_| zone != "UTC") {
             let joins = self.model.joins.iter().filter(|join| join.table == *table);
-            let taken = joins.flat_map(|join| &join.take).filter(|(_, joined_column)| joined_column == column);
+            let taken = joins
+                .flat_map(|join| &join.take)
+                .filter(|(_, joined_column)| joined_column == column);
             let direct = (self.model.table == *table).then_some(*column);
             for name in taken.map(|(name, _)| name.as_str()).chain(direct) {
                 let value = quote::identifier(name);
@@ -379,7 +385,8 @@ impl Draft<'_> {
     /// Without a declaration, the names that the built-in packs have always used apply.
     fn add_customer(&mut self, raw: &RawModel) -> Result<(), LineError> {
         let Some((name, key)) = &raw.customer else {
-            let dimension = |name: &str| self.model.dimensions.iter().find(|listed| *listed == name).cloned();
+            let dimension =
+                |name: &str| self.model.dimensions.iter().find(|listed| *listed == name).cloned();
             let key = dimension("customer_id");
             self.model.customer = dimension("customer_name").map(|name| Customer { name, key });
             return Ok(());

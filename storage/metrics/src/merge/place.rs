@@ -228,7 +228,8 @@ pub(super) fn find<'a>(
         }
         ([], _) => Err(unknown_metric(name, &searched)),
         _ => {
-            let models: Vec<&str> = matching.iter().map(|(at, _)| &*drafts[*at].model.name).collect();
+            let models: Vec<&str> =
+                matching.iter().map(|(at, _)| &*drafts[*at].model.name).collect();
             Err(format!("metric {name} is ambiguous; give its model, {}", models.join(" or ")))
         }
     }

@@ -173,8 +173,12 @@ impl Shape {
         if !self.is_complete || self.columns.contains(column) {
             return Ok(());
         }
-        let user_columns: Vec<_> = self.columns.iter().filter(|name| !name.starts_with('_')).collect();
-        Err(format!("column {column} does not exist in {table}{}", suggestion(column, &user_columns)))
+        let user_columns: Vec<_> =
+            self.columns.iter().filter(|name| !name.starts_with('_')).collect();
+        Err(format!(
+            "column {column} does not exist in {table}{}",
+            suggestion(column, &user_columns)
+        ))
     }
 }
 

@@ -33,7 +33,8 @@ impl Question {
         };
         match path {
             COMPARISON => {
-                question.comparison = Some(Comparison { from: first_value("from"), to: first_value("to") })
+                question.comparison =
+                    Some(Comparison { from: first_value("from"), to: first_value("to") })
             }
             EXPLORER => {
                 if question.by.is_empty() {
@@ -41,7 +42,11 @@ impl Question {
                 }
                 question.by.extend(all("split"));
                 question.by.retain(|name| name != TOTAL);
-                question.dates = Dates { range: first_value("range"), from: first_value("from"), to: first_value("to") };
+                question.dates = Dates {
+                    range: first_value("range"),
+                    from: first_value("from"),
+                    to: first_value("to"),
+                };
             }
             _ => return None,
         }

@@ -132,7 +132,9 @@ impl Omissions {
         let mut omitted = Vec::new();
         for (at, omission) in self.list.iter().enumerate() {
             let metric = self.ask.outline.metric(&omission.metric);
-            omitted.extend(metric.filter(|metric| keep(omission, metric)).map(|metric| (at, metric.clone())));
+            omitted.extend(
+                metric.filter(|metric| keep(omission, metric)).map(|metric| (at, metric.clone())),
+            );
         }
         omitted
     }

@@ -106,7 +106,9 @@ impl Report {
     /// Checks a definition that was not read from text.
     pub fn validate(&self) -> Result<(), Error> {
         self.check_head().map_err(invalid)?;
-        self.blocks.iter().try_for_each(|block| block.check().map_err(|why| invalid(block.fault(&why))))
+        self.blocks
+            .iter()
+            .try_for_each(|block| block.check().map_err(|why| invalid(block.fault(&why))))
     }
 
     /// Returns the text that [`Self::parse`] reads.

@@ -95,7 +95,9 @@ pub fn of_packs(
     }
     // The last of one name remains.
     all.sort_by_key(|report| (!report.is_lent, !is_builtin(&report.pack)));
-    BTreeMap::from_iter(all.into_iter().map(|report| (report.name.clone(), report))).into_values().collect()
+    BTreeMap::from_iter(all.into_iter().map(|report| (report.name.clone(), report)))
+        .into_values()
+        .collect()
 }
 
 /// Returns the errors in a pack's reports. The packs `beside` it are pinned at the same time.

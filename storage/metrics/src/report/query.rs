@@ -85,7 +85,8 @@ impl Report {
     /// Applies a period, unless it is empty, and filters as in [`Question::filtered`].
     pub fn select<T: AsRef<str>>(&self, period: &str, filters: &[T]) -> Result<Selection, Error> {
         let filters = Question::default().filtered(filters).filters;
-        if let Some(other) = filters.iter().find(|filter| !self.filters.contains(&filter.dimension)) {
+        if let Some(other) = filters.iter().find(|filter| !self.filters.contains(&filter.dimension))
+        {
             let title = &self.title;
             let name = &other.dimension;
             return Err(invalid(match self.filters.join(", ").as_str() {
@@ -200,7 +201,10 @@ impl Block {
         let mut notices = Vec::new();
         question.known_at.clone_from(&selection.known_at);
         question.dates = self.dates(selection);
-        if self.period.is_empty() && block_question.grain().is_none() && question.dates != Dates::default() {
+        if self.period.is_empty()
+            && block_question.grain().is_none()
+            && question.dates != Dates::default()
+        {
             question.dates = Dates::default();
             notices.push(NO_PERIOD.to_owned());
         }
@@ -256,8 +260,10 @@ impl Block {
         let limits = [">=", "<="].into_iter().zip(dates.days(calendar)?);
         let mut conditions =
             Vec::from_iter(limits.filter_map(|(op, sql)| Some(format!("{day} {op} {}", sql?))));
-        let (shared, others): (Vec<_>, Vec<_>) =
-            selection.filters.iter().partition(|filter| self.dimensions.contains(&filter.dimension));
+        let (shared, others): (Vec<_>, Vec<_>) = selection
+            .filters
+            .iter()
+            .partition(|filter| self.dimensions.contains(&filter.dimension));
         notices.extend(others.into_iter().map(|filter| self.unfiltered(filter, None)));
         for Filter { dimension, values } in self.own_filters().iter().chain(shared) {
             let any = values.iter().map(|value| Filter::equals(dimension, value.as_deref()));

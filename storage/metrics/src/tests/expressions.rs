@@ -4,7 +4,8 @@ use super::{file_with, formula, load, show};
 use crate::Format;
 
 fn assert_formulas(cases: &[(&str, &str)]) {
-    let formulas = cases.iter().map(|(text, wanted)| (formula(&load(&file_with(text)), "m"), *wanted));
+    let formulas =
+        cases.iter().map(|(text, wanted)| (formula(&load(&file_with(text)), "m"), *wanted));
     let wrong: Vec<_> = formulas.filter(|(actual, wanted)| actual != wanted).collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
 }

@@ -20,8 +20,10 @@ pub(crate) const CHARGE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Returns whether the estimated row count of any operator reaches the threshold.
 pub(crate) fn is_long(plan: &Arc<dyn ExecutionPlan>) -> bool {
-    let rows =
-        plan.partition_statistics(None).ok().and_then(|statistics| statistics.num_rows.get_value().copied());
+    let rows = plan
+        .partition_statistics(None)
+        .ok()
+        .and_then(|statistics| statistics.num_rows.get_value().copied());
     rows.is_some_and(|rows| rows >= LONG_QUERY_ROWS) || plan.children().into_iter().any(is_long)
 }
 

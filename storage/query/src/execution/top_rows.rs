@@ -94,7 +94,8 @@ fn can_move(expr: &PhysicalExprRef, input: &Schema) -> bool {
     } else if let Some(like) = expr.downcast_ref::<LikeExpr>() {
         like.pattern().is::<Literal>()
     } else if expr.is::<Column>() {
-        expr.data_type(input).is_ok_and(|data_type| !data_type.is_floating() && !data_type.is_nested())
+        expr.data_type(input)
+            .is_ok_and(|data_type| !data_type.is_floating() && !data_type.is_nested())
     } else {
         expr.is::<Literal>()
             || expr.is::<InListExpr>()

@@ -314,7 +314,8 @@ impl Planned {
                 expr.apply(|part| {
                     if let Expr::Placeholder(Placeholder { id, field: Some(field) }) = part {
                         let of = field.data_type();
-                        let recorded_type = types.entry(id.clone()).or_insert_with(|| Some(of.clone()));
+                        let recorded_type =
+                            types.entry(id.clone()).or_insert_with(|| Some(of.clone()));
                         recorded_type.take_if(|recorded_type| *recorded_type != *of);
                     }
                     Ok(TreeNodeRecursion::Continue)
@@ -329,17 +330,22 @@ impl Planned {
             let of = field.data_type().clone();
             let of = if of.is_integer() && !is_postgres { DataType::Int64 } else { of };
             let recorded_type = types.entry(name.clone()).or_insert_with(|| Some(of.clone()));
-            if recorded_type.as_ref().is_some_and(|k| k.is_null() || is_postgres && k.is_numeric()) {
+            if recorded_type.as_ref().is_some_and(|k| k.is_null() || is_postgres && k.is_numeric())
+            {
                 *recorded_type = Some(of);
             }
         }
         let described = types.into_iter().map(|(name, of)| {
             let field = of.map(|of| match typed.get(&name) {
                 // Only the typing pass knows the types that Arrow lacks, such as `uuid` and `oid`.
-                Some(typed_field) if is_postgres && of.is_string() && typed_field.data_type().is_string() => {
+                Some(typed_field)
+                    if is_postgres && of.is_string() && typed_field.data_type().is_string() =>
+                {
                     typed_field.clone()
                 }
-                Some(typed_field) if is_postgres && of.is_integer() && *typed_field.data_type() == of => {
+                Some(typed_field)
+                    if is_postgres && of.is_integer() && *typed_field.data_type() == of =>
+                {
                     typed_field.clone()
                 }
                 _ => Field::new(&name, of, true),

@@ -58,7 +58,9 @@ pub(crate) async fn with_views(
     }
     let mut providers = Providers::new();
     for named in planner.state.resolve_table_references(statement).map_err(|e| query_error(&e))? {
-        if let Some(provider) = view_provider(planner, &views, named.schema(), named.table()).await? {
+        if let Some(provider) =
+            view_provider(planner, &views, named.schema(), named.table()).await?
+        {
             let schema = named.schema().unwrap_or(SEARCH_PATH).to_owned();
             providers.entry(schema).or_default().insert(named.table().to_owned(), provider);
         }

@@ -38,7 +38,8 @@ impl IndexedRows {
     pub fn select(&self, items: &[String], condition: Option<&str>) -> String {
         let Self { layer, table, scope, key, .. } = self;
         let items: String = items.iter().map(|item| format!(", {item}")).collect();
-        let filter = condition.map(|condition| format!(" WHERE (\n{condition}\n)")).unwrap_or_default();
+        let filter =
+            condition.map(|condition| format!(" WHERE (\n{condition}\n)")).unwrap_or_default();
         format!(
             "SELECT {scope} AS _key_scope, {key} AS _source_key{items} FROM {layer}.{table}{filter}"
         )

@@ -43,7 +43,12 @@ impl Stored {
         let Some(definition) = &self.definition else { return true };
         let fingerprints =
             [Some(definition.fingerprint()), definition.model.as_ref().map(Model::fingerprint)];
-        let fits = |file| fingerprints.iter().flatten().any(|fingerprint| version_of(file).starts_with(fingerprint));
+        let fits = |file| {
+            fingerprints
+                .iter()
+                .flatten()
+                .any(|fingerprint| version_of(file).starts_with(fingerprint))
+        };
         self.files.is_empty() || self.files.iter().any(fits)
     }
 }
@@ -130,7 +135,8 @@ impl Scope {
             return Ok(open);
         }
         let packs = self.packs()?;
-        let defined = packs.iter().flat_map(|loaded| loaded.pack.search()).find(|index| index.name == name);
+        let defined =
+            packs.iter().flat_map(|loaded| loaded.pack.search()).find(|index| index.name == name);
         if let Some(index) = defined.filter(|index| index.layer == Layer::Gold) {
             let why = match self.is_granted(index.layer, &index.table) {
                 true => self.indexed_rows(index).err().map(|e| e.message),

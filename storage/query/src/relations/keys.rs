@@ -210,7 +210,9 @@ impl KeyCache {
         table: &str,
     ) -> Result<TableTraits> {
         let silver_table = catalog.view().table_by_name(tenant, Layer::Silver, table)?;
-        let Some(hash) = silver_table.and_then(|t| t.pack) else { return Ok(TableTraits::default()) };
+        let Some(hash) = silver_table.and_then(|t| t.pack) else {
+            return Ok(TableTraits::default());
+        };
         Ok(self.of(catalog, &hash)?.traits.get(table).cloned().unwrap_or_default())
     }
 

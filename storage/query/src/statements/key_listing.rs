@@ -83,7 +83,11 @@ pub(crate) fn references(scope: &Scope) -> Result<Vec<ReferenceListing>, Error> 
                 format!("{}_{}_fkey", foreign_key.table, foreign_key.column),
                 vec![foreign_key.column],
             ),
-            to: in_silver(&foreign_key.to_table, format!("{}_pkey", foreign_key.to_table), vec![foreign_key.to_column]),
+            to: in_silver(
+                &foreign_key.to_table,
+                format!("{}_pkey", foreign_key.to_table),
+                vec![foreign_key.to_column],
+            ),
             update_rule: rule(ReferentialAction::NoAction),
             delete_rule: rule(ReferentialAction::NoAction),
         });

@@ -64,7 +64,8 @@ fn listing(scope: &Scope, relation: &Relation, with_columns: bool) -> Result<Tab
             _ => BTreeSet::new(),
         };
         for (field, described) in typed.fields().iter().zip(described.fields()) {
-            let listed_field = field.as_ref().clone().with_nullable(!required.contains(field.name()));
+            let listed_field =
+                field.as_ref().clone().with_nullable(!required.contains(field.name()));
             fields.push(Arc::new(listed_field.with_metadata(described.metadata().clone())));
         }
     }

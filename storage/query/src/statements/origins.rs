@@ -55,7 +55,9 @@ pub(crate) async fn schema_with_origins(
     let mut listed = HashMap::new();
     let mut fields: Vec<Field> = schema.fields().iter().map(|f| f.as_ref().clone()).collect();
     for (at, field) in fields.iter_mut().enumerate() {
-        let Some(SourceColumn { relation, columns, name }) = trace(plan, at, &views) else { continue };
+        let Some(SourceColumn { relation, columns, name }) = trace(plan, at, &views) else {
+            continue;
+        };
         let layer = relation.0;
         let key = relation.1.as_str();
         let view = views.all.get(key).filter(|_| layer == Layer::Gold);
@@ -102,7 +104,11 @@ fn trace<'a>(mut plan: &'a LogicalPlan, mut at: usize, views: &Views) -> Option<
                 let names = fields.iter().map(|field| field.name());
                 if views.all.get(key).is_some_and(|v| v.columns.iter().map(|c| &c.0).eq(names)) {
                     let columns = Arc::clone(node.schema.inner());
-                    return Some(SourceColumn { relation: (Layer::Gold, key.to_owned()), columns, name });
+                    return Some(SourceColumn {
+                        relation: (Layer::Gold, key.to_owned()),
+                        columns,
+                        name,
+                    });
                 }
             }
             _ => {}

@@ -66,7 +66,8 @@ async fn has_new_input(scope: &Scope, name: &str) -> std::result::Result<bool, E
     let mut seen = HashSet::new();
     while let Some(name) = pending.pop() {
         let name = marts::days::base(Layer::Gold, &name);
-        let definition = scope.definition(Layer::Gold, name)?.filter(|_| seen.insert(name.to_owned()));
+        let definition =
+            scope.definition(Layer::Gold, name)?.filter(|_| seen.insert(name.to_owned()));
         let Some((pack, mart)) = definition else { continue };
         let table = scope.find(Layer::Gold, name)?;
         if table.is_none() && !scope.is_required(&pack, &mart)? {

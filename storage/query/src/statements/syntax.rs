@@ -282,7 +282,9 @@ impl ViewName {
         match self.0.as_slice() {
             [name] => Ok((None, name.as_str())),
             [schema, name] => Ok((Some(schema.as_str()), name.as_str())),
-            [database, schema, name] if database == catalog => Ok((Some(schema.as_str()), name.as_str())),
+            [database, schema, name] if database == catalog => {
+                Ok((Some(schema.as_str()), name.as_str()))
+            }
             parts => Err(invalid(format!("{} is not in database {catalog}", parts.join(".")))),
         }
     }

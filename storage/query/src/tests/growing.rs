@@ -50,7 +50,8 @@ async fn every_run_is_shown_and_one_is_found_by_its_id() {
     assert_eq!(ints(&lake, &t, "SELECT count(*) FROM system.runs").await, [2 * ROWS as i64 + 1]);
     let run_id = &started[ROWS];
     assert_eq!(
-        texts(&lake, &t, &format!("SELECT run_id FROM system.runs WHERE run_id = '{run_id}'")).await,
+        texts(&lake, &t, &format!("SELECT run_id FROM system.runs WHERE run_id = '{run_id}'"))
+            .await,
         std::slice::from_ref(run_id)
     );
     for absent in ["nothing", &RunId::generate().to_string()] {

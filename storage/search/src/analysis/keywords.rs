@@ -108,7 +108,8 @@ impl<'a> Keywords<'a> {
         // `A-1` matches `A 1` and `A-1-2` as a phrase, but only itself as a compound.
         let compound = if let [token] = tokens { token.compound() } else { None };
         for terms in [terms, Vec::from_iter(compound)] {
-            let is_new = !terms.is_empty() && self.literals.iter().all(|literal| literal.0 != terms);
+            let is_new =
+                !terms.is_empty() && self.literals.iter().all(|literal| literal.0 != terms);
             if is_new && self.literals.len() < MAX_LITERALS {
                 self.literals.push((terms, priority));
             }

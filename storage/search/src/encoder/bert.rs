@@ -66,7 +66,8 @@ impl Weights<'_> {
     }
 
     fn norm(&self, name: &str, config: &Config) -> Result<Norm, String> {
-        let parameter = |part| self.numbers(&format!("{name}.LayerNorm.{part}"), &[config.hidden_size]);
+        let parameter =
+            |part| self.numbers(&format!("{name}.LayerNorm.{part}"), &[config.hidden_size]);
         // Early BERT models use the names `gamma` and `beta`.
         let either = |part, old| parameter(part).or_else(|why| parameter(old).map_err(|_| why));
         let weight = either("weight", "gamma")?;
@@ -128,7 +129,8 @@ impl Layer {
         let size = config.hidden_size;
         let inner = config.intermediate_size;
         let name = |part: &str| format!("encoder.layer.{number}.{part}");
-        let attention = |part: &str| weights.linear(&name(&format!("attention.{part}")), size, size);
+        let attention =
+            |part: &str| weights.linear(&name(&format!("attention.{part}")), size, size);
         Ok(Self {
             parts: [attention("self.query")?, attention("self.key")?, attention("self.value")?],
             attended: attention("output.dense")?,

@@ -143,8 +143,9 @@ impl Vectors {
             let query_width = query.len();
             let width = vectors.width();
             if query_width != width {
-                let why =
-                    format!("the query vector has {query_width} dimensions, but the index has {width}");
+                let why = format!(
+                    "the query vector has {query_width} dimensions, but the index has {width}"
+                );
                 return Err(Error::new(ErrorCode::InvalidArgument, why).into());
             }
             all.push((vectors, live.as_slice()));
@@ -187,7 +188,8 @@ impl Vectors {
         for (query, truth) in probes {
             // Accept any of several tied neighbours.
             let least = truth.last().map_or(f32::MAX, |cosine| cosine - 1e-5);
-            recalled += self.nearest(&query, NEIGHBOURS)?.iter().filter(|hit| hit.0 >= least).count();
+            recalled +=
+                self.nearest(&query, NEIGHBOURS)?.iter().filter(|hit| hit.0 >= least).count();
             wanted += truth.len();
         }
         Ok((recalled as u32, wanted as u32))

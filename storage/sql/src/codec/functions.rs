@@ -84,7 +84,8 @@ impl Functions {
             Ok(Scalar::Registered(name.to_owned()))
         } else {
             let position = unregistered(name).position(|listed| *listed == *function);
-            position.map_or_else(|| unknown(name), |at| Ok(Scalar::Unregistered(name.to_owned(), at)))
+            position
+                .map_or_else(|| unknown(name), |at| Ok(Scalar::Unregistered(name.to_owned(), at)))
         }
     }
 
@@ -140,7 +141,11 @@ impl Functions {
                 exclusion: call.exclusion,
                 result: encode_field(&call.result)?,
             })
-        } else if self.registry.udwf(function.name()).is_ok_and(|registered| *registered == *function) {
+        } else if self
+            .registry
+            .udwf(function.name())
+            .is_ok_and(|registered| *registered == *function)
+        {
             Ok(Window::Registered)
         } else {
             unknown(function.name())

@@ -44,7 +44,8 @@ fn positions(columns: &[ArrayRef], _: usize) -> DfResult<ArrayRef> {
             "invalid input value for enum: {label:?}; cast the column to text for alphabetical order"
         ),
     };
-    let label_positions = columns[0].as_string::<i32>().iter().map(|label| label.map(position).transpose());
+    let label_positions =
+        columns[0].as_string::<i32>().iter().map(|label| label.map(position).transpose());
     Ok(Arc::new(label_positions.collect::<DfResult<Int64Array>>()?))
 }
 

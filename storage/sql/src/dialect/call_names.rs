@@ -80,7 +80,9 @@ impl VisitorMut for Calls {
         let SetExpr::Select(select) = body else { return ControlFlow::Continue(()) };
         let names: Vec<Option<String>> = select.projection.iter().map(output_name).collect();
         for (item, call_name) in select.projection.iter_mut().zip(&names) {
-            let (SelectItem::UnnamedExpr(call), Some(name)) = (&mut *item, call_name) else { continue };
+            let (SelectItem::UnnamedExpr(call), Some(name)) = (&mut *item, call_name) else {
+                continue;
+            };
             let is_used = self.uses_all || self.used.contains(name);
             if !is_used
                 || function(call).is_none()
@@ -88,7 +90,8 @@ impl VisitorMut for Calls {
             {
                 continue;
             }
-            let is_name = |key: &Expr| matches!(key, Expr::Identifier(_)) && column(key) == *call_name;
+            let is_name =
+                |key: &Expr| matches!(key, Expr::Identifier(_)) && column(key) == *call_name;
             let reads_name = contains(call, |e| column(e) == *call_name);
             let is_window = contains(call, |e| matches!(e, Expr::Function(f) if f.over.is_some()));
             // A wildcard may include a column of the same name.

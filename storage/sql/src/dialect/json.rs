@@ -132,7 +132,8 @@ impl Search {
         typed.peek().is_some()
             && typed.all(|e| {
                 self.expression(e, inputs) == Shape::Jsonb
-                    && e.get_type(&merge_schema(inputs)).is_ok_and(|data_type| data_type.is_string())
+                    && e.get_type(&merge_schema(inputs))
+                        .is_ok_and(|data_type| data_type.is_string())
             })
     }
 

@@ -139,8 +139,10 @@ fn prefer_longer(pattern: &mut String, starts: &[usize]) {
     }
     let mut ordered: Vec<&str> = Vec::new();
     for alternative in starts.iter().zip(ends).map(|(start, end)| &pattern[*start..end]) {
-        let at =
-            ordered.iter().position(|shorter| alternative.starts_with(*shorter)).unwrap_or(ordered.len());
+        let at = ordered
+            .iter()
+            .position(|shorter| alternative.starts_with(*shorter))
+            .unwrap_or(ordered.len());
         ordered.insert(at, alternative);
     }
     let ordered = ordered.join("|");

@@ -63,7 +63,8 @@ pub(super) fn align_times(left: &mut Expr, right: &mut Expr, schema: &DFSchema) 
 
 /// Widens a coarse timestamp that is moved by an interval, unless that is a constant of whole units.
 pub(super) fn keep_fraction(left: &mut Expr, right: &mut Expr, schema: &DFSchema) {
-    let is_span = |data_type: &DataType| matches!(data_type, DataType::Interval(_) | DataType::Duration(_));
+    let is_span =
+        |data_type: &DataType| matches!(data_type, DataType::Interval(_) | DataType::Duration(_));
     // The right operand is typed first, because the left one can be a long chain.
     let Some(second) = right.get_type(schema).ok().filter(DataType::is_temporal) else { return };
     let Ok(first) = left.get_type(schema) else { return };
@@ -96,7 +97,11 @@ fn align(values: Vec<&mut Expr>, schema: &DFSchema) -> bool {
     for value in &values {
         match value.get_type(schema) {
             // Stopping early avoids typing a chain of operators again at each of them.
-            Ok(data_type) if data_type.is_temporal() || data_type.is_null() || data_type.is_string() => types.push(data_type),
+            Ok(data_type)
+                if data_type.is_temporal() || data_type.is_null() || data_type.is_string() =>
+            {
+                types.push(data_type)
+            }
             Ok(data_type) if unit(&data_type).is_some() => types.push(data_type),
             _ => return false,
         }

@@ -189,7 +189,9 @@ fn make_signed(value: &mut Expr, schema: &DFSchema) {
 /// Returns a numeric literal without its note, and the note. Other values are returned unchanged.
 fn written_literal(value: &Expr) -> (Option<&str>, &Expr) {
     match notes::split(value) {
-        noted_number @ (_, Expr::Literal(number, _)) if number.data_type().is_numeric() => noted_number,
+        noted_number @ (_, Expr::Literal(number, _)) if number.data_type().is_numeric() => {
+            noted_number
+        }
         _ => (None, value),
     }
 }
@@ -313,8 +315,7 @@ fn converted_operand(
         ) if compares || matches!(op, Multiply | Plus | Minus) => {
             let value = exact_decimal(*written)?;
             // The scale of a product is the sum of both scales, and its precision is at most 38.
-            let fits =
-                matches!(value, ScalarValue::Decimal128(_, _, literal_scale) if literal_scale + scale <= DECIMALS);
+            let fits = matches!(value, ScalarValue::Decimal128(_, _, literal_scale) if literal_scale + scale <= DECIMALS);
             let declared = value.data_type();
             let value = Expr::Literal(value, metadata.clone());
             fits.then(|| match digits {

@@ -221,10 +221,9 @@ fn unpivot(
     };
     let kept = remaining_columns(&schema, &values.iter().flat_map(Expr::column_refs).collect());
     let list = |values: Vec<Expr>| make_array_udf().call(values);
-    let cast_all = values
-        .into_iter()
-        .zip(&types)
-        .map(|(column, column_type)| if *column_type == common { column } else { cast(column, common.clone()) });
+    let cast_all = values.into_iter().zip(&types).map(|(column, column_type)| {
+        if *column_type == common { column } else { cast(column, common.clone()) }
+    });
     let lists = [list(names).alias(&name), list(cast_all.collect()).alias(&value)];
     let plan = LogicalPlanBuilder::from(input)
         .project(kept.into_iter().chain(lists).collect::<Vec<_>>())?;

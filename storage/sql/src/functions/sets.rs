@@ -131,7 +131,8 @@ fn in_from(factor: &TableFactor) -> Option<TableFactor> {
     let names =
         columns.iter().map(|column| column.0).chain(with_ordinality.then_some("ordinality"));
     for default_name in names.skip(alias.columns.len()) {
-        let name = if default_name.is_empty() { alias.name.clone() } else { Ident::new(default_name) };
+        let name =
+            if default_name.is_empty() { alias.name.clone() } else { Ident::new(default_name) };
         alias.columns.push(TableAliasColumnDef { name, data_type: None });
     }
     let args = values(args)

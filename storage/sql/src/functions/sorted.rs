@@ -216,7 +216,9 @@ fn is_shadowed(select: &Select, key: &Expr) -> bool {
     let is_alias = |e: &Expr| last(e).is_some_and(|name| renamed(select, name).is_some());
     let is_of_other_table = |e: &Expr| {
         aliased(select).any(|(aliased_expr, alias)| {
-            is_column(e, alias) && matches!(aliased_expr, Expr::CompoundIdentifier(_)) && aliased_expr != e
+            is_column(e, alias)
+                && matches!(aliased_expr, Expr::CompoundIdentifier(_))
+                && aliased_expr != e
         })
     };
     !matches!(key, Expr::Identifier(_))
@@ -321,7 +323,8 @@ fn wrap_in_subquery(select: &mut Select, order: &mut [OrderByExpr]) -> Option<Se
         let at = output.unwrap_or_else(|| {
             let _ = key.walk_mut(&mut Outputs { select, subqueries: 0, aggregates: 0 });
             let name = last(key).filter(|_| has_single_table(select));
-            let is_same = |selected: &Expr| selected == key || name.is_some_and(|n| is_column(selected, n));
+            let is_same =
+                |selected: &Expr| selected == key || name.is_some_and(|n| is_column(selected, n));
             columns.iter().position(|(selected, _)| is_same(selected)).unwrap_or(columns.len())
         });
         if at == columns.len() {

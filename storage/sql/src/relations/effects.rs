@@ -49,7 +49,9 @@ impl UserDefinedLogicalNodeCore for Effects {
     }
 
     fn with_exprs_and_inputs(&self, _: Vec<Expr>, mut inputs: Vec<LogicalPlan>) -> DfResult<Self> {
-        inputs.pop().map_or_else(|| internal_err!("Effects requires an input"), |input| Ok(Self(input)))
+        inputs
+            .pop()
+            .map_or_else(|| internal_err!("Effects requires an input"), |input| Ok(Self(input)))
     }
 }
 

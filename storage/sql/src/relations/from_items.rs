@@ -98,7 +98,9 @@ fn expose_reference(plan: LogicalPlan) -> DfResult<LogicalPlan> {
         })
     })?;
     let is_outside = |reference: &Expr| match reference {
-        Expr::OuterReferenceColumn(_, column) => !schemas.iter().any(|schema| schema.has_column(column)),
+        Expr::OuterReferenceColumn(_, column) => {
+            !schemas.iter().any(|schema| schema.has_column(column))
+        }
         _ => false,
     };
     let Some(reference) = references.into_iter().find(is_outside) else { return Ok(plan) };

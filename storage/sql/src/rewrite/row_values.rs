@@ -86,7 +86,9 @@ impl VisitorMut for Expand {
                 _ => None,
             },
             Expr::InList { expr: row, list, negated } => match row.as_ref() {
-                Expr::Tuple(row) => in_list(row, list).map(|condition| negated_if(*negated, condition)),
+                Expr::Tuple(row) => {
+                    in_list(row, list).map(|condition| negated_if(*negated, condition))
+                }
                 _ => None,
             },
             Expr::InSubquery { expr: row, subquery, negated } => match row.as_mut() {
@@ -241,13 +243,23 @@ fn compare_rows(left: &[Expr], op: &BinaryOperator, right: &[Expr]) -> Option<Ex
         pairs.clone().map(|(l, r)| binary(l, op.clone(), r)).collect::<Vec<_>>()
     };
     let strict = match op {
-        Eq => return compare_pairs(&Eq).into_iter().reduce(|all, comparison| binary(all, And, comparison)),
-        NotEq => return compare_pairs(&NotEq).into_iter().reduce(|any, comparison| binary(any, Or, comparison)),
+        Eq => {
+            return compare_pairs(&Eq)
+                .into_iter()
+                .reduce(|all, comparison| binary(all, And, comparison));
+        }
+        NotEq => {
+            return compare_pairs(&NotEq)
+                .into_iter()
+                .reduce(|any, comparison| binary(any, Or, comparison));
+        }
         Lt | LtEq => Lt,
         Gt | GtEq => Gt,
         _ => return None,
     };
-    let (last, before) = compare_pairs(op).pop().zip(Some(compare_pairs(&strict).into_iter().zip(compare_pairs(&Eq))))?;
+    let (last, before) = compare_pairs(op)
+        .pop()
+        .zip(Some(compare_pairs(&strict).into_iter().zip(compare_pairs(&Eq))))?;
     let before: Vec<_> = before.take(left.len() - 1).collect();
     Some(before.into_iter().rev().fold(last, |rest, (further, same)| {
         binary(further, Or, nested(binary(same, And, nested(rest))))

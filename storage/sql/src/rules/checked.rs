@@ -81,7 +81,9 @@ impl OptimizerRule for Checked {
 }
 
 fn can_negate(data_type: &DataType) -> bool {
-    data_type.is_signed_integer() || data_type.is_decimal() || matches!(data_type, DataType::Interval(_))
+    data_type.is_signed_integer()
+        || data_type.is_decimal()
+        || matches!(data_type, DataType::Interval(_))
 }
 
 impl Checked {
@@ -94,7 +96,9 @@ impl Checked {
                 );
             }
             // DataFusion also cannot sort by a negated decimal or interval.
-            Expr::Negative(value) if value.get_type(schema).is_ok_and(|data_type| can_negate(&data_type)) => {
+            Expr::Negative(value)
+                if value.get_type(schema).is_ok_and(|data_type| can_negate(&data_type)) =>
+            {
                 return Transformed::yes(NEGATE.call(vec![*value]));
             }
             other => return Transformed::no(other),
@@ -110,7 +114,10 @@ impl Checked {
                 let function = if op == Operator::Plus { floats::ADD } else { floats::SUBTRACT };
                 Transformed::yes(function.call(vec![*left, *right]))
             }
-            Ok(right_type) if right_type.is_integer() && left.get_type(schema).is_ok_and(|t| t.is_integer()) => {
+            Ok(right_type)
+                if right_type.is_integer()
+                    && left.get_type(schema).is_ok_and(|t| t.is_integer()) =>
+            {
                 Transformed::yes(function.call(vec![*left, *right]))
             }
             _ => Transformed::no(Expr::BinaryExpr(BinaryExpr { left, op, right })),

@@ -37,7 +37,8 @@ pub(crate) fn lower(plan: LogicalPlan) -> DfResult<LogicalPlan> {
             && join.join_type == JoinType::Inner
         {
             let mut join = join.clone();
-            let join_conditions = join.filter.take().map(split_conjunction_owned).unwrap_or_default();
+            let join_conditions =
+                join.filter.take().map(split_conjunction_owned).unwrap_or_default();
             join.filter = conjunction(distribute(join_conditions, &node, &mut below)?);
             node = LogicalPlan::Join(join);
         }

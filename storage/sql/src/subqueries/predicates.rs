@@ -197,7 +197,9 @@ impl Unnest {
         let name = self.name();
         let inner_columns = plan.schema().columns();
         let renamed = |c: &Column| {
-            inner_columns.contains(c).then(|| Expr::Column(Column::new(Some(name.clone()), &c.name)))
+            inner_columns
+                .contains(c)
+                .then(|| Expr::Column(Column::new(Some(name.clone()), &c.name)))
         };
         let on = on.into_iter().map(|e| with_columns(e, renamed)).collect::<DfResult<_>>()?;
         let left = std::mem::take(input);
@@ -289,8 +291,9 @@ impl Unnest {
         columns.sort();
         columns.dedup();
         let new = |i: usize| Column::new(Some(name.clone()), format!("__{i}"));
-        let renamed =
-            |c: &Column| columns.iter().position(|column| column == c).map(|i| Expr::Column(new(i)));
+        let renamed = |c: &Column| {
+            columns.iter().position(|column| column == c).map(|i| Expr::Column(new(i)))
+        };
         let there = |expr: Expr| bind_outer(with_columns(expr, renamed)?, input.schema());
         let mut on = on.into_iter().map(there).collect::<DfResult<Vec<_>>>()?;
         let mut value = value.map(there).transpose()?;

@@ -38,7 +38,10 @@ fn mark_implicit(expr: &mut Expr, schema: &DFSchema) {
         Expr::Cast(cast)
             if !has_note
                 && element(cast.field.data_type()).is_numeric()
-                && cast.expr.get_type(schema).is_ok_and(|source_type| element(&source_type).is_numeric()) =>
+                && cast
+                    .expr
+                    .get_type(schema)
+                    .is_ok_and(|source_type| element(&source_type).is_numeric()) =>
         {
             *expr = noted(take(&mut cast.expr), cast.field.data_type().clone(), notes::IMPLICIT);
         }
@@ -143,10 +146,11 @@ impl Pass {
         join.left = take(&mut inputs[0]);
         join.right = take(&mut inputs[1]);
         let types = common.into_iter().zip(left_types).zip(join.left.schema().fields());
-        let types = types.map(|((common, left_type), field)| match left_type.held == *field.data_type() {
-            true if !common.kind.is_number() => left_type,
-            _ => common,
-        });
+        let types =
+            types.map(|((common, left_type), field)| match left_type.held == *field.data_type() {
+                true if !common.kind.is_number() => left_type,
+                _ => common,
+            });
         Ok(Relation { types: types.collect(), plan: LogicalPlan::Join(join).recompute_schema()? })
     }
 
@@ -154,7 +158,10 @@ impl Pass {
     pub(super) fn work_table(&self, scan: &TableScan) -> Option<Relation> {
         let provider = source_as_provider(&scan.source).ok()?;
         let name = provider.downcast_ref::<CteWorkTable>()?.name();
-        self.recursions.iter().rfind(|(recursion, _)| recursion == name).map(|(_, rows)| rows.clone())
+        self.recursions
+            .iter()
+            .rfind(|(recursion, _)| recursion == name)
+            .map(|(_, rows)| rows.clone())
     }
 
     /// Widens the columns of a recursive query until they hold the results of a step.
@@ -226,7 +233,9 @@ fn like(names: &DFSchema, types: &DFSchema) -> DfResult<DFSchemaRef> {
 fn widened(current: &Type, next: &Type) -> Type {
     let kind = current.kind.max(next.kind);
     let (kind, element_type) = match (current.element(), next.element()) {
-        _ if !current.kind.is_number() || !kind.is_number() => (current.kind, current.element().clone()),
+        _ if !current.kind.is_number() || !kind.is_number() => {
+            (current.kind, current.element().clone())
+        }
         (a, b) if a.is_integer() && b.is_integer() => (kind, DataType::Int64),
         (a, b) if a.is_floating() && a == b => (kind, a.clone()),
         (a, b) if a.is_floating() || b.is_floating() => (kind, DataType::Float64),

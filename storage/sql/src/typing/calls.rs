@@ -252,7 +252,9 @@ impl Pass {
     fn follow_signature(&mut self, call: &Expr, args: &mut [Value]) -> DfResult<()> {
         let matters = |arg: &Value| {
             let element_type = arg.of.element();
-            element_type.is_decimal() || element_type.is_floating() || matches!(arg.expr, Expr::Placeholder(_))
+            element_type.is_decimal()
+                || element_type.is_floating()
+                || matches!(arg.expr, Expr::Placeholder(_))
         };
         if !args.iter().any(matters) {
             return Ok(());

@@ -281,7 +281,8 @@ impl Pass {
     /// Records the type of a value if it is a parameter.
     pub(super) fn infer(&mut self, value: &Value, of: &Type) {
         if let (Expr::Placeholder(parameter), true) = (&value.expr, of.kind != Kind::Unknown) {
-            let recorded = self.parameters.entry(parameter.id.clone()).or_insert_with(|| of.clone());
+            let recorded =
+                self.parameters.entry(parameter.id.clone()).or_insert_with(|| of.clone());
             if of.kind.is_number() && of.kind > recorded.kind {
                 *recorded = of.clone();
             }

@@ -70,7 +70,8 @@ pub(super) fn arithmetic(mut a: Value, op: Operator, mut b: Value) -> DfResult<V
                     _ => operand.convert(common.clone())?,
                 }
             }
-            let data_type = BinaryTypeCoercer::new(&a.of.held, &op, &b.of.held).get_result_type()?;
+            let data_type =
+                BinaryTypeCoercer::new(&a.of.held, &op, &b.of.held).get_result_type()?;
             let mut sum = binary_expr(decimals::FIT.strip(a.expr), op, b.expr);
             if matches!(data_type, DataType::Decimal128(38, _) | DataType::Decimal256(76, _)) {
                 sum = decimals::FIT.call(vec![sum]);
@@ -153,7 +154,8 @@ pub(super) fn written_cast(mut value: Value, to: &DataType) -> DfResult<Value> {
             let kind = if varies { Kind::Numeric } else { Kind::Decimal };
             return Ok(Value::new(value.expr, kind, value.of.held));
         }
-        let element_type = if value.of.held.is_null() { decimal(1, 0, false) } else { UNCONSTRAINED };
+        let element_type =
+            if value.of.held.is_null() { decimal(1, 0, false) } else { UNCONSTRAINED };
         result = Type::of(with_element(to, &element_type));
     } else if is_number && target.is_decimal() {
         value.approximate(target)?;

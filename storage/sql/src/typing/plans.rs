@@ -33,7 +33,8 @@ pub(super) fn merged(inputs: &[Scope]) -> Scope {
     let mut schema = DFSchema::empty();
     inputs.iter().for_each(|input| schema.merge(&input.schema));
     let mut all = inputs.iter().flat_map(|input| input.schema.iter().zip(input.types.iter()));
-    let types = schema.iter().filter_map(|column| Some(all.find(|(name, _)| *name == column)?.1.clone()));
+    let types =
+        schema.iter().filter_map(|column| Some(all.find(|(name, _)| *name == column)?.1.clone()));
     Scope { types: types.collect(), schema: Arc::new(schema) }
 }
 
@@ -62,8 +63,11 @@ fn scanned(scan: &TableScan) -> Vec<Type> {
     let column = |field: &arrow_schema::FieldRef| {
         let field_type = Type::of_field(field);
         let named = declared::of_scan(scan, field.name()).and_then(|of| Kind::named(of.pg_name()));
-        let kind =
-            named.unwrap_or(if field_type.held == PLAIN_NUMERIC { Kind::Numeric } else { field_type.kind });
+        let kind = named.unwrap_or(if field_type.held == PLAIN_NUMERIC {
+            Kind::Numeric
+        } else {
+            field_type.kind
+        });
         Type { kind, origin: Origin::Table, ..field_type }
     };
     scan.projected_schema.fields().iter().map(column).collect()

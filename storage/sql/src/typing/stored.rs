@@ -48,9 +48,8 @@ pub(super) fn truncate(expr: Expr, schema: &DFSchema) -> DfResult<Transformed<Ex
     expr.rewrite_up(|expr| {
         let divides = matches!(&expr, Expr::BinaryExpr(both) if both.op == Operator::Divide);
         match divides.then(|| integer_type(&expr, schema)).flatten() {
-            Some(data_type) => {
-                expr.map_children(|e| Ok(Transformed::yes(noted(e, data_type.clone(), notes::BIGINT))))
-            }
+            Some(data_type) => expr
+                .map_children(|e| Ok(Transformed::yes(noted(e, data_type.clone(), notes::BIGINT)))),
             None => Ok(Transformed::no(expr)),
         }
     })

@@ -33,7 +33,10 @@ fn hold(value: &mut Value, to: DataType) {
 impl Times {
     /// Converts the dates among timestamps, and the durations among intervals.
     pub(super) fn unify(&mut self, values: &mut [&mut Value], why: Purpose) {
-        let times = values.iter().map(|v| &v.of.held).filter(|data_type| matches!(data_type, Timestamp(..)));
+        let times = values
+            .iter()
+            .map(|v| &v.of.held)
+            .filter(|data_type| matches!(data_type, Timestamp(..)));
         let zone = times.map(|data_type| matches!(data_type, Timestamp(_, Some(_)))).max();
         let has_interval = values.iter().any(|value| value.of.held == INTERVAL);
         for value in values {

@@ -38,7 +38,9 @@ impl Value {
             other => (Type::of(other.data_type()).kind, None),
         };
         let data_type = value.data_type();
-        digits.and_then(|d| Self::decimal(&d)).unwrap_or_else(|| Self::new(lit(value), kind, data_type))
+        digits
+            .and_then(|d| Self::decimal(&d))
+            .unwrap_or_else(|| Self::new(lit(value), kind, data_type))
     }
 
     /// Reads a `numeric` literal.

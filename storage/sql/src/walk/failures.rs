@@ -91,7 +91,9 @@ pub(crate) fn can_fail(expr: &Expr, schema: &DFSchema, input: Input) -> bool {
 /// Returns whether a cast parses its operand, or has little room for it.
 fn is_partial(from: &DataType, to: &DataType) -> bool {
     match (from, to) {
-        (DataType::Decimal128(from_precision, _), DataType::Decimal128(precision, _)) => precision < from_precision,
+        (DataType::Decimal128(from_precision, _), DataType::Decimal128(precision, _)) => {
+            precision < from_precision
+        }
         (DataType::Int64, DataType::Int16 | DataType::Decimal128(..19, _)) => true,
         (DataType::List(from), DataType::List(to)) => is_partial(from.data_type(), to.data_type()),
         _ => from.is_string() && !to.is_string(),

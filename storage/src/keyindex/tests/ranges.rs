@@ -116,7 +116,8 @@ async fn against_a_map(commits: Vec<Commit>, sort_rows: usize) {
     for (version, (shape, first, count, step, is_sorted, merges)) in (0i64..).zip(commits) {
         let mut texts = Vec::from_iter((0..count).map(|n| text(shape, first + n * step)));
         let asked = entries_of(&rows_of(&texts, version));
-        let expected = Vec::from_iter(asked.iter().filter_map(|entry| map.get(&entry.key).copied()));
+        let expected =
+            Vec::from_iter(asked.iter().filter_map(|entry| map.get(&entry.key).copied()));
         assert_eq!(named(&lake, &state.index, &texts).await.unwrap(), expected);
         assert_eq!(lake.lookup(&state.index, &asked, Ordinals::ANY).await.unwrap(), expected);
         texts.retain(|text| is_sorted || !in_sorted_runs.contains(&id(text)));

@@ -116,13 +116,16 @@ pub(crate) async fn versioning_warning(
         return Ok(None);
     }
     let rules = client.get_bucket_lifecycle_configuration().bucket(lake.bucket).send().await;
-    let expires = rules.ok().and_then(|configuration| configuration.rules).unwrap_or_default().iter().any(|rule| {
-        let scope = scope_of(rule);
-        *rule.status() == ExpirationStatus::Enabled
-            && rule.noncurrent_version_expiration().is_some()
-            && !scope.tagged
-            && lake.root().starts_with(scope.prefix)
-    });
+    let expires =
+        rules.ok().and_then(|configuration| configuration.rules).unwrap_or_default().iter().any(
+            |rule| {
+                let scope = scope_of(rule);
+                *rule.status() == ExpirationStatus::Enabled
+                    && rule.noncurrent_version_expiration().is_some()
+                    && !scope.tagged
+                    && lake.root().starts_with(scope.prefix)
+            },
+        );
     Ok((!expires).then(|| {
         format!(
             "bucket {} has versioning enabled, so it keeps expired and erased data, and files \

@@ -135,7 +135,8 @@ mod tests {
 
     #[test]
     fn equivalent_addresses_match_the_lake_and_others_do_not() {
-        let bucket_of = |config: &StoreConfig| OwnBucket::of(config, ClusterId::generate()).unwrap();
+        let bucket_of =
+            |config: &StoreConfig| OwnBucket::of(config, ClusterId::generate()).unwrap();
         let aws = bucket_of(&at("s3://lake/prod/node", None));
         let minio = bucket_of(&at("s3://lake/prod/node", Some("https://minio.example.com")));
         for url in [

@@ -59,7 +59,8 @@ impl Validator<'_> {
         let list_path = Path::parse(text).map_err(|e| self.error("each:", e)).ok()?;
         let outer = parent.list.as_ref().map_or(&[][..], |list| &list.each.0);
         let is_field = |step: &Segment| matches!(step, Segment::Field(_));
-        let steps = list_path.0.strip_prefix(outer).and_then(|rest| rest.strip_suffix(&[Segment::Each]));
+        let steps =
+            list_path.0.strip_prefix(outer).and_then(|rest| rest.strip_suffix(&[Segment::Each]));
         if !(list_path.1.is_empty() && steps.is_some_and(|steps| steps.iter().all(is_field))) {
             let outer = Path(outer.to_vec(), Vec::new());
             let why = format!("`each` must name one list in the parent, as in {outer}.items[*]");

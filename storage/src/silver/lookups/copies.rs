@@ -48,7 +48,8 @@ impl Copies {
             }
             for (at, step) in lookup.steps.iter().enumerate() {
                 let Some(batches) = removed.get(&step.table) else { continue };
-                let on: Vec<&str> = step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
+                let on: Vec<&str> =
+                    step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
                 let mut tuples = Tuples::default();
                 for batch in batches {
                     each_tuple(batch, &on, |_, tuple| super::insert(&mut tuples, tuple))?;

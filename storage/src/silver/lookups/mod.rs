@@ -81,7 +81,8 @@ impl Lookups {
             .filter_map(|f| match &f.source {
                 FieldSource::Lookup(name, taken) => {
                     let lookup = lookups.iter().position(|l| l.name == *name)?;
-                    let of_record = entity.of_record(&f.name).map(|record_field| record_field.name.clone());
+                    let of_record =
+                        entity.of_record(&f.name).map(|record_field| record_field.name.clone());
                     Some(Field { name: f.name.clone(), lookup, theirs: taken.clone(), of_record })
                 }
                 _ => None,
@@ -118,8 +119,9 @@ impl Lookups {
     /// Returns the join columns of a source table.
     pub fn joins(&self, table: &str) -> Vec<String> {
         let steps = self.lookups.iter().flat_map(|l| &l.steps).filter(|s| s.table == table);
-        let mut columns: Vec<String> =
-            steps.flat_map(|s| s.on.iter().map(|(joined_column, _)| joined_column.clone())).collect();
+        let mut columns: Vec<String> = steps
+            .flat_map(|s| s.on.iter().map(|(joined_column, _)| joined_column.clone()))
+            .collect();
         columns.sort();
         columns.dedup();
         columns
@@ -131,10 +133,9 @@ impl Lookups {
 
     /// Returns this table's join columns for the first step of a lookup.
     pub(super) fn starts(&self, lookup: usize) -> Vec<&str> {
-        self.lookups[lookup]
-            .steps
-            .first()
-            .map_or_else(Vec::new, |s| s.on.iter().map(|(_, join_column)| join_column.as_str()).collect())
+        self.lookups[lookup].steps.first().map_or_else(Vec::new, |s| {
+            s.on.iter().map(|(_, join_column)| join_column.as_str()).collect()
+        })
     }
 
     /// Returns `rows` with the lookup columns filled.
@@ -156,7 +157,9 @@ impl Lookups {
                 )?;
                 columns[index] =
                     match field.of_record.as_ref().and_then(|name| rows.column_by_name(name)) {
-                        Some(record_values) if record_values.null_count() == 0 => Arc::clone(record_values),
+                        Some(record_values) if record_values.null_count() == 0 => {
+                            Arc::clone(record_values)
+                        }
                         Some(record_values) if record_values.null_count() < record_values.len() => {
                             zip(&is_not_null(record_values)?, record_values, &looked_up)?
                         }
@@ -173,7 +176,8 @@ impl Lookups {
         let mut columns = rows.columns().to_vec();
         let mut is_same = true;
         for field in &self.fields {
-            let Some(record_column) = field.of_record.as_ref().filter(|name| was.index_of(name).is_err())
+            let Some(record_column) =
+                field.of_record.as_ref().filter(|name| was.index_of(name).is_err())
             else {
                 continue;
             };
@@ -208,13 +212,15 @@ impl Lookups {
             if wanted.is_empty() {
                 break;
             }
-            let on: Vec<&str> = step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
+            let on: Vec<&str> =
+                step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
             let Some(next) = lookup.steps.get(i + 1) else {
                 return self
                     .latest_matches(&step.table, &on, lookup.latest.as_deref(), taken, &wanted)
                     .await;
             };
-            let onward: Vec<&str> = next.on.iter().map(|(_, join_column)| join_column.as_str()).collect();
+            let onward: Vec<&str> =
+                next.on.iter().map(|(_, join_column)| join_column.as_str()).collect();
             let mut reached = RowsByJoinKey::default();
             let mut matches = 0;
             let mut batches = self.rows_of(&step.table, &[on.clone(), onward.clone()].concat());
@@ -308,7 +314,8 @@ impl Lookups {
         for lookup in &self.lookups {
             let mut starts = Tuples::default();
             for (i, step) in lookup.steps.iter().enumerate().filter(|(_, s)| s.table == table) {
-                let on: Vec<&str> = step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
+                let on: Vec<&str> =
+                    step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
                 let mut tuples = Tuples::default();
                 for batch in changed {
                     each_tuple(batch, &on, |_, tuple| insert(&mut tuples, tuple))?;
@@ -328,8 +335,10 @@ impl Lookups {
             }
             let step = &lookup.steps[i];
             let next = &lookup.steps[i + 1];
-            let on: Vec<&str> = step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
-            let onward: Vec<&str> = next.on.iter().map(|(_, join_column)| join_column.as_str()).collect();
+            let on: Vec<&str> =
+                step.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
+            let onward: Vec<&str> =
+                next.on.iter().map(|(_, join_column)| join_column.as_str()).collect();
             let mut before = Tuples::default();
             let mut batches = self.rows_of(&step.table, &[on.clone(), onward.clone()].concat());
             while let Some(batch) = batches.try_next().await? {

@@ -66,7 +66,8 @@ pub async fn compare(
 ) -> Result<Comparison> {
     let mut out = Comparison::default();
     let columns = super::digest::compared_columns(live.context);
-    let live_digests = Digests::of(live.context, live.state, rebuilt.context, &columns, read).await?;
+    let live_digests =
+        Digests::of(live.context, live.state, rebuilt.context, &columns, read).await?;
     let rebuilt_digests =
         Digests::of(rebuilt.context, rebuilt.state, rebuilt.context, &columns, read).await?;
     out.rows = live_digests.rows;

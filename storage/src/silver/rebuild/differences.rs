@@ -62,12 +62,14 @@ pub(super) async fn differences_of(
     // versions become change rows even then.
     let has_versions = rebuilt.context.keeps_versions;
     if replaced.is_none() && !has_versions && live.state.live_rows == rebuilt.state.live_rows {
-        let [live_digests, rebuilt_digests] = digests(&live, None, &rebuilt, scratch, Purpose::Sum).await?;
+        let [live_digests, rebuilt_digests] =
+            digests(&live, None, &rebuilt, scratch, Purpose::Sum).await?;
         if live_digests.sum == rebuilt_digests.sum {
             return Ok(Default::default());
         }
     }
-    let [live_digests, rebuilt_digests] = digests(&live, replaced, &rebuilt, scratch, Purpose::Pairs).await?;
+    let [live_digests, rebuilt_digests] =
+        digests(&live, replaced, &rebuilt, scratch, Purpose::Pairs).await?;
     let mut a = live_digests.in_order().await?;
     let mut b = rebuilt_digests.in_order().await?;
     let mut pairs = Pairs::open(&mut a, &mut b).await?;

@@ -112,7 +112,8 @@ impl Judge<'_> {
             && parts.iter().all(|at| self.delivered(*at).is_none());
         let modified = parts.iter().map(|at| self.files[*at].modified).max()?;
         slice.iter().copied().rfind(|old| {
-            let is_unchanged = |at: &&usize| !export_parts.contains(*at) && self.delivered(**at).is_some();
+            let is_unchanged =
+                |at: &&usize| !export_parts.contains(*at) && self.delivered(**at).is_some();
             let named = self.indexes.get(old.path.as_str()).filter(is_unchanged);
             let was_skipped =
                 |at: &usize| is_unknown && last < *at && (1..=old.arrived).contains(&modified);

@@ -52,7 +52,8 @@ impl Manifests {
 
     /// Returns a message about each period whose current manifest could not be parsed.
     pub fn faults(&self) -> impl Iterator<Item = String> + '_ {
-        let is_current = |path: &&String| self.all.iter().any(|listed| listed.0.is_succeeded_by(path));
+        let is_current =
+            |path: &&String| self.all.iter().any(|listed| listed.0.is_succeeded_by(path));
         self.invalid.iter().filter(is_current).map(|path| {
             format!("skipped {path}: it is damaged or lists no files, so its period keeps its rows")
         })
@@ -82,10 +83,12 @@ impl Manifests {
 
     /// Returns the first of the `parts` whose period has no manifest.
     pub fn orphan<'a>(&self, mut parts: impl Iterator<Item = &'a Part>) -> Option<&'a Part> {
-        let folders: BTreeSet<&str> = self.all.iter().map(|(manifest, _)| manifest.folder.as_str()).collect();
+        let folders: BTreeSet<&str> =
+            self.all.iter().map(|(manifest, _)| manifest.folder.as_str()).collect();
         parts.find(|part| {
             let part_folder = folder_of(&part.name);
-            !folders.contains(part_folder) && !folders.contains(folder_of(part_folder.trim_end_matches('/')))
+            !folders.contains(part_folder)
+                && !folders.contains(folder_of(part_folder.trim_end_matches('/')))
         })
     }
 
@@ -97,8 +100,10 @@ impl Manifests {
             periods.entry(&listed.0.series).or_default().push(listed);
         }
         let latest = |mut versions: Vec<&(Arc<Manifest>, i64)>| {
-            versions.sort_by_key(|(manifest, modified)| (manifest.time, !manifest.is_copy, *modified));
-            let mut all = versions.into_iter().rev().map(|(manifest, at)| version(manifest, *at, &listed));
+            versions
+                .sort_by_key(|(manifest, modified)| (manifest.time, !manifest.is_copy, *modified));
+            let mut all =
+                versions.into_iter().rev().map(|(manifest, at)| version(manifest, *at, &listed));
             let newest = all.next()?;
             if newest.awaits.is_none() {
                 return Some(newest);
@@ -157,7 +162,8 @@ impl Candidate {
     /// Returns whether some parts may be of the next version, which overwrites them in place.
     pub(super) fn is_being_overwritten(&self, current: Option<&Export>) -> bool {
         let Export { version, time, modified, .. } = self.export;
-        let is_in_place = self.manifest.as_ref().is_some_and(|manifest| manifest.version.is_empty());
+        let is_in_place =
+            self.manifest.as_ref().is_some_and(|manifest| manifest.version.is_empty());
         let has_old_part = |old: &Export| self.parts.iter().any(|p| p.modified <= old.modified);
         is_in_place
             && modified > time

@@ -19,8 +19,9 @@ struct Extracted {
 pub(super) fn title_and_text(name: &str, bytes: &[u8]) -> Result<(String, String), String> {
     let path = Path::new(name);
     let ends = |extensions: &[&str]| {
-        path.extension()
-            .is_some_and(|extension| extensions.iter().any(|listed| extension.eq_ignore_ascii_case(listed)))
+        path.extension().is_some_and(|extension| {
+            extensions.iter().any(|listed| extension.eq_ignore_ascii_case(listed))
+        })
     };
     // Markdown may begin with a tag, too.
     let is_page =

@@ -157,7 +157,8 @@ fn content(reader: &mut Reader<&[u8]>) -> Parsed<String> {
 
 fn attribute(tag: &BytesStart<'_>, name: &str) -> Option<String> {
     let mut all = tag.attributes().flatten();
-    all.find(|attribute| attribute.key.local_name().into_inner() == name).map(|attribute| attribute.value.into_owned())
+    all.find(|attribute| attribute.key.local_name().into_inner() == name)
+        .map(|attribute| attribute.value.into_owned())
 }
 
 /// What a paragraph is.
@@ -233,7 +234,9 @@ impl Styles {
 
     fn role(&self, id: &str) -> Option<Role> {
         let parent = |style: &&Style| self.0.get(style.parent.as_ref()?);
-        std::iter::successors(self.0.get(id), parent).take(MAX_STYLE_DEPTH).find_map(|style| style.role)
+        std::iter::successors(self.0.get(id), parent)
+            .take(MAX_STYLE_DEPTH)
+            .find_map(|style| style.role)
     }
 }
 

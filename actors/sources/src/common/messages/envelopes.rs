@@ -86,7 +86,8 @@ impl<'a> Envelope<'a> {
     /// Returns a record with the envelope's members, and whether they hide any of its own.
     pub fn merge(&self, record: &[u8]) -> (Vec<u8>, bool) {
         let Some(record_members) = members(record) else { return (record.to_vec(), false) };
-        let hides = self.has_priority && record_members.keys().any(|name| self.shared.contains_key(name));
+        let hides =
+            self.has_priority && record_members.keys().any(|name| self.shared.contains_key(name));
         let mut merged = record.to_vec();
         let mut copied = self.shared.clone();
         if hides {

@@ -38,7 +38,10 @@ pub fn body(object: &str, from: &Cursor) -> Value {
 /// Search sorts by slightly stale values but returns current ones, so a record that just changed
 /// can have a later timestamp than its successors. Its timestamp is clamped to theirs, and the next
 /// poll finds it again.
-pub fn page(from: &Cursor, mut changes: Vec<(String, i64)>) -> (Vec<(String, i64)>, Option<Cursor>) {
+pub fn page(
+    from: &Cursor,
+    mut changes: Vec<(String, i64)>,
+) -> (Vec<(String, i64)>, Option<Cursor>) {
     let is_last = changes.len() < PAGE;
     let mut latest = if from.id.is_some() { from.at } else { i64::MAX };
     for (_, changed) in changes.iter_mut().rev() {

@@ -44,7 +44,8 @@ pub struct Object {
 impl Object {
     /// Parses a describe response.
     pub fn parse(description: &[u8]) -> Result<Self, String> {
-        let described: Description = serde_json::from_slice(description).map_err(|e| e.to_string())?;
+        let described: Description =
+            serde_json::from_slice(description).map_err(|e| e.to_string())?;
         // Skip file contents, and compound fields, whose parts are also separate fields.
         let is_wanted = |field: &Field| !matches!(&*field.kind, "address" | "location" | "base64");
         let formulas =

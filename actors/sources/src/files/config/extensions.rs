@@ -10,7 +10,9 @@ pub const EXTENSIONS: &str =
 pub fn has_data_extension(name: &str) -> bool {
     let mut extensions =
         EXTENSIONS.trim_matches(['{', '}']).split(',').chain(["gz", "gzip", "zst", "zstd"]);
-    name.rsplit_once('.').is_some_and(|(_, extension)| extensions.any(|listed| extension.eq_ignore_ascii_case(listed)))
+    name.rsplit_once('.').is_some_and(|(_, extension)| {
+        extensions.any(|listed| extension.eq_ignore_ascii_case(listed))
+    })
 }
 
 /// Returns whether a name has a workbook extension.

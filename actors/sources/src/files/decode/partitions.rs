@@ -95,7 +95,9 @@ impl BatchPartitions {
         let members = batch.payload.columns().into_iter().flat_map(RecordColumns::names);
         let file_columns: Vec<&String> = batch.csv_header.iter().flatten().chain(members).collect();
         for (_, partitions) in &mut self.0 {
-            partitions.0.retain(|(name, _)| !file_columns.iter().any(|column| is_same_name(column, name)));
+            partitions
+                .0
+                .retain(|(name, _)| !file_columns.iter().any(|column| is_same_name(column, name)));
         }
         let columns = file_columns.len();
         let names: Vec<String> =
@@ -105,7 +107,8 @@ impl BatchPartitions {
         }
         let ends = self.0.iter().skip(1).map(|(row, _)| *row).chain([batch.payload.len()]);
         let ranges: Vec<_> = self.0.iter().zip(ends).map(|((at, p), end)| (*at..end, p)).collect();
-        if let Some(records) = batch.payload.columns().and_then(|records| prepend(&names, &ranges, records))
+        if let Some(records) =
+            batch.payload.columns().and_then(|records| prepend(&names, &ranges, records))
         {
             batch.payload = records.into();
             return batch;
@@ -122,7 +125,9 @@ impl BatchPartitions {
                     }
                     _ if columns > 0 => write_object(record, members.iter(), &mut out),
                     _ => member_names(record).and_then(|record_names| {
-                        let is_new = |name: &str| !record_names.keys().any(|member| is_same_name(member, name));
+                        let is_new = |name: &str| {
+                            !record_names.keys().any(|member| is_same_name(member, name))
+                        };
                         let new = names.iter().zip(&members).filter(|(name, _)| is_new(name));
                         write_object(record, new.map(|(_, member)| member), &mut out)
                     }),
@@ -156,9 +161,9 @@ fn prepend(
     let mut members = Vec::new();
     for (at, name) in names.iter().enumerate() {
         let distinct = || ranges.iter().filter_map(|(_, partition)| partition.0[at].1.as_deref());
-        let values = ranges
-            .iter()
-            .flat_map(|(rows, partition)| std::iter::repeat_n(partition.0[at].1.as_deref(), rows.len()));
+        let values = ranges.iter().flat_map(|(rows, partition)| {
+            std::iter::repeat_n(partition.0[at].1.as_deref(), rows.len())
+        });
         let column: ArrayRef = match distinct().filter_map(integer).count() {
             0 => Arc::new(values.collect::<StringArray>()),
             all if all == distinct().count() => {

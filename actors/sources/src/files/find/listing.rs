@@ -462,8 +462,7 @@ impl Listing {
             let time = m.last_modified.timestamp_micros();
             // Without an ETag, rely on the timestamp.
             let id = m.e_tag.unwrap_or_default();
-            let info =
-                FileInfo { name: m.location.into(), size: m.size, time, modified: time, id };
+            let info = FileInfo { name: m.location.into(), size: m.size, time, modified: time, id };
             if let Some((folder, rest)) = path.split_once(DELTA_LOG)
                 && rest.starts_with('/')
                 && (folder.is_empty() || folder.ends_with('/'))

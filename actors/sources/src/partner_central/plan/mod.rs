@@ -53,7 +53,9 @@ pub async fn plan(
     }
     if !by_change.is_empty() {
         match estimator.changes(&by_change, scope).await {
-            Ok(estimates) => works.extend(estimates.into_iter().map(|(stream, work)| (stream, Ok(work)))),
+            Ok(estimates) => {
+                works.extend(estimates.into_iter().map(|(stream, work)| (stream, Ok(work))))
+            }
             Err(e) if estimator.is_cut_off && works.is_empty() => return Err(e),
             Err(e) => {
                 let why = e.to_string();

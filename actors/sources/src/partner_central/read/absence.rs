@@ -105,7 +105,10 @@ mod tests {
         let have = known(&[("a", 1), ("b", 1), ("c", 1), ("d", 1), ("e", 1)]);
         let list = listed(&[("a", Some(1)), ("b", Some(1)), ("c", Some(1))]);
         let differences = compare(&list, &have, true, 20);
-        assert!(differences.absent.is_empty() && differences.refused.is_some_and(|why| why.contains("2 of 5")));
+        assert!(
+            differences.absent.is_empty()
+                && differences.refused.is_some_and(|why| why.contains("2 of 5"))
+        );
         assert_eq!(compare(&list, &have, true, 40).absent.len(), 2);
         // An empty listing is subject to the same limit.
         assert!(compare(&listed(&[]), &have, true, 99).refused.is_some());

@@ -324,7 +324,8 @@ impl ListReader {
         self.is_comparing = due;
         if due && get_call(self.stream, "").is_some() {
             // Fetch listed keys that are missing from the table, regardless of modification time.
-            let wanted = differences.missed.into_iter().filter(|id| !self.sent.contains_key(id.as_str()));
+            let wanted =
+                differences.missed.into_iter().filter(|id| !self.sent.contains_key(id.as_str()));
             self.queue.extend(wanted.map(|id| Item {
                 changed: listed.get(id.as_str()).copied().flatten(),
                 id,

@@ -97,7 +97,10 @@ pub fn text(value: &ColumnData) -> Option<&str> {
 }
 
 fn retained<T>(all: impl IntoIterator<Item = T>, is_retained: &[bool]) -> Vec<T> {
-    all.into_iter().zip(is_retained).filter_map(|(element, keeps)| keeps.then_some(element)).collect()
+    all.into_iter()
+        .zip(is_retained)
+        .filter_map(|(element, keeps)| keeps.then_some(element))
+        .collect()
 }
 
 impl Decoder {
@@ -161,7 +164,8 @@ impl Decoder {
     /// The log has no attribute numbers, but a column without a gap to its neighbor has kept its place.
     fn restore_names(&self, sent: &mut [Column]) {
         let table_columns = &self.table.columns;
-        let number = |sent: &Column| table_columns.iter().find(|c| c.name == sent.name).map(|c| c.number);
+        let number =
+            |sent: &Column| table_columns.iter().find(|c| c.name == sent.name).map(|c| c.number);
         for at in 0..sent.len() {
             let before = at.checked_sub(1).map_or(Some(0), |before| number(&sent[before]));
             let after = sent.get(at + 1).and_then(number);
@@ -171,7 +175,9 @@ impl Decoder {
                     && !self.table.key.contains(&c.name)
                     && sent.iter().all(|other| other.name != c.name)
             };
-            if let Some(column) = table_columns.iter().find(is_same).filter(|_| number(&sent[at]).is_none()) {
+            if let Some(column) =
+                table_columns.iter().find(is_same).filter(|_| number(&sent[at]).is_none())
+            {
                 sent[at].name.clone_from(&column.name);
             }
         }
@@ -276,10 +282,15 @@ impl Decoder {
                     columns = retained(columns, &is_inherited);
                     self.inherited.insert(relation_id, is_inherited);
                 }
-                let is_sent = |table_column: &Column| columns.iter().any(|sent| sent.name == table_column.name);
+                let is_sent = |table_column: &Column| {
+                    columns.iter().any(|sent| sent.name == table_column.name)
+                };
                 let table_columns = &self.table.columns;
                 let is_leading = columns.len() <= table_columns.len()
-                    && columns.iter().zip(table_columns).all(|(sent, table_column)| sent.name == table_column.name);
+                    && columns
+                        .iter()
+                        .zip(table_columns)
+                        .all(|(sent, table_column)| sent.name == table_column.name);
                 match is_leading {
                     true => self.reordered.remove(&relation_id),
                     false => self.reordered.insert(relation_id),

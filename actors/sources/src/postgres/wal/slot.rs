@@ -140,7 +140,8 @@ impl<'a> Slots<'a> {
         let suffix = now.started;
         let timeout = if now.is_standby { "statement" } else { "lock" };
         let lock = xxh3_64(prefix.as_bytes()) >> 1;
-        let matching_slots = format!("pg_replication_slots WHERE starts_with(slot_name::text, '{prefix}')");
+        let matching_slots =
+            format!("pg_replication_slots WHERE starts_with(slot_name::text, '{prefix}')");
         let sql = format!(
             "SELECT set_config('{timeout}_timeout', '{seconds}s', true);
              SELECT pg_advisory_xact_lock({lock});

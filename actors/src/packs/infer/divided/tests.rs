@@ -36,7 +36,8 @@ fn examine(batches: &[RawBatch], lag: usize) -> Pass {
     let mut added = 0;
     for (at, batch) in batches.iter().enumerate() {
         let from = at.checked_sub(lag).and_then(|earlier| snapshots[earlier].as_ref()).map(sent);
-        let findings = from.as_ref().and_then(|from| from.examine(batch)).map(|findings| sent(&findings));
+        let findings =
+            from.as_ref().and_then(|from| from.examine(batch)).map(|findings| sent(&findings));
         if from.as_ref().zip(findings).is_some_and(|(from, findings)| state.add(from, findings)) {
             added += 1;
             snapshots.push(from);

@@ -54,7 +54,10 @@ fn distinct_patterns(values: &StringArray, kind: FieldType, is_csv: bool) -> Vec
             _ => false,
         };
         let text_pattern = pattern(text.as_bytes()) ^ u64::from(loses_digits);
-        if std::mem::replace(&mut recent[(text_pattern >> 56) as usize], text_pattern) != text_pattern && seen.insert(text_pattern) {
+        if std::mem::replace(&mut recent[(text_pattern >> 56) as usize], text_pattern)
+            != text_pattern
+            && seen.insert(text_pattern)
+        {
             rows.push(row as u32);
         }
     }

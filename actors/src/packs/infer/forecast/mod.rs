@@ -69,7 +69,8 @@ fn after_date(text: &[u8]) -> Option<&[u8]> {
 /// Returns the rest of a text that starts with a pattern, in which `9` stands for any digit.
 fn after_pattern<'a>(text: &'a [u8], pattern: &[u8]) -> Option<&'a [u8]> {
     let (start, rest) = text.split_at_checked(pattern.len())?;
-    let fits = |(byte, wanted): (&u8, &u8)| byte == wanted || *wanted == b'9' && byte.is_ascii_digit();
+    let fits =
+        |(byte, wanted): (&u8, &u8)| byte == wanted || *wanted == b'9' && byte.is_ascii_digit();
     start.iter().zip(pattern).all(fits).then_some(rest)
 }
 

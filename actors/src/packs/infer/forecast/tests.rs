@@ -44,7 +44,8 @@ fn is_foreseen(first: &[String], later: &[String]) -> bool {
     let validate = |batch: &RawBatch| pipeline.normalise(batch, ShardId(1), 0, 0).unwrap();
     let forecast = Forecast::of(&table, &[validate(&beginning)]);
     let config = serde_json::json!({ SETTING: forecast }).to_string();
-    let holds = Forecast::in_config(&config).is_some_and(|forecast| forecast.holds(&validate(&rest)));
+    let holds =
+        Forecast::in_config(&config).is_some_and(|forecast| forecast.holds(&validate(&rest)));
     if holds {
         let whole = infer(&[&beginning, &rest]);
         assert!(is_plain(&whole));

@@ -49,7 +49,8 @@ fn is_dropped(entity: &Entity, path: &Path) -> bool {
     let is_read = |known_path: &Path| {
         entity.fields().iter().filter_map(source_path).any(|read| read.0.starts_with(&known_path.0))
     };
-    let is_list = |known_path: &Path| path.0.strip_prefix(&known_path.0[..]) == Some(&[Segment::Each][..]);
+    let is_list =
+        |known_path: &Path| path.0.strip_prefix(&known_path.0[..]) == Some(&[Segment::Each][..]);
     let mut around = entity.known().iter().filter(|known_path| path.0.starts_with(&known_path.0));
     around.any(|known_path| known_path.0 == path.0 || is_list(known_path) || !is_read(known_path))
 }
@@ -82,7 +83,9 @@ impl<'a> Nesting<'a> {
         for (list_path, surveyed) in survey.tables() {
             let list_path = Path::parse(list_path).ok();
             let mut entity = self.entity_at(table, list_path.as_ref())?;
-            if let Some(list_path) = list_path.filter(|list_path| entity.is_none() && survey.leads_to(list_path)) {
+            if let Some(list_path) =
+                list_path.filter(|list_path| entity.is_none() && survey.leads_to(list_path))
+            {
                 entity = self.add_child(table, &list_path)?;
             }
             let Some(entity) = entity else { continue };
@@ -128,7 +131,8 @@ impl<'a> Nesting<'a> {
         for level in &levels {
             let list = level.field_names().last().unwrap_or_default();
             let name = distinct(column_name(&format!("{list}_position")), &mut names);
-            let from = if level == list_path { "$position".to_owned() } else { level.position_member() };
+            let from =
+                if level == list_path { "$position".to_owned() } else { level.position_member() };
             fields.push(ColumnDraft::inferred(name, from, "int64".to_owned()));
         }
         self.draft.entities.push(EntityDraft {

@@ -148,7 +148,8 @@ impl Survey {
 
     fn take_list(&mut self, path: &str, text: &str, inside: Depth) {
         let list_path = format!("{path}[*]");
-        let at = self.tables.iter().position(|rows| rows.each == list_path).unwrap_or(self.tables.len());
+        let at =
+            self.tables.iter().position(|rows| rows.each == list_path).unwrap_or(self.tables.len());
         if at > MAX_CHILD_TABLES {
             self.shapes.insert(path.to_owned(), Shape::Opaque);
             return;

@@ -136,7 +136,8 @@ impl Spellings {
     /// Returns whether the values that added `new` to `earlier` would add the same to these.
     pub fn accepts(&self, earlier: &Self, new: &Self) -> bool {
         let is_limit_alike = earlier.0.len() >= SPELLINGS || self.0.len() + new.0.len() < SPELLINGS;
-        is_limit_alike && new.0.iter().all(|(key, of)| self.0.get(key).is_none_or(|existing| existing == of))
+        is_limit_alike
+            && new.0.iter().all(|(key, of)| self.0.get(key).is_none_or(|existing| existing == of))
     }
 
     pub fn add(&mut self, new: Self) {

@@ -102,10 +102,13 @@ impl Sessions {
     /// the rows on this node.
     pub fn prepare(&mut self, seq: CommitSeq, rows: &CommittedBatch) -> Result<bool, WorkError> {
         Ok(match self {
-            Self::One(session) => !session.must_finish_before(seq) && session.prepare(&rows.batches)?,
+            Self::One(session) => {
+                !session.must_finish_before(seq) && session.prepare(&rows.batches)?
+            }
             Self::Divided(divided) => {
                 let shape = *divided.prepared.insert(rows.shape()?);
-                shape.is_complete && divided.by_commit.as_ref().is_none_or(|by_commit| by_commit.accepts(shape))
+                shape.is_complete
+                    && divided.by_commit.as_ref().is_none_or(|by_commit| by_commit.accepts(shape))
             }
         })
     }

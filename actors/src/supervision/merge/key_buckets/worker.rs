@@ -196,7 +196,12 @@ pub(in crate::supervision::merge) async fn while_owned<T>(
     let mut changed = services.catalog.store().subscribe();
     loop {
         services.catalog.view().table(bucket.0)?;
-        if services.catalog.view().get::<Buckets>(&bucket)?.is_none_or(|record| record.epoch != epoch) {
+        if services
+            .catalog
+            .view()
+            .get::<Buckets>(&bucket)?
+            .is_none_or(|record| record.epoch != epoch)
+        {
             return Err(failed("the table has another owner"));
         }
         tokio::select! {

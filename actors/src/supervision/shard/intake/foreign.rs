@@ -75,12 +75,20 @@ impl Fields {
         }
         let locations = batch.location.iter().flatten();
         for (location, record) in locations.zip(batch.payload.iter()) {
-            let file = location.and_then(|location| location.rsplit_once('@')).map_or("", |(file, _)| file);
-            if let Some(verdict) = verdicts.get_mut(file).filter(|verdict| **verdict != Some(false)) {
-                let field_names = names("json", &String::from_utf8_lossy(record.unwrap_or_default()));
+            let file = location
+                .and_then(|location| location.rsplit_once('@'))
+                .map_or("", |(file, _)| file);
+            if let Some(verdict) = verdicts.get_mut(file).filter(|verdict| **verdict != Some(false))
+            {
+                let field_names =
+                    names("json", &String::from_utf8_lossy(record.unwrap_or_default()));
                 *verdict = self.judge(field_names.iter()).or(*verdict);
             }
         }
-        verdicts.into_iter().filter(|verdict| verdict.1 == Some(true)).map(|(file, _)| file).collect()
+        verdicts
+            .into_iter()
+            .filter(|verdict| verdict.1 == Some(true))
+            .map(|(file, _)| file)
+            .collect()
     }
 }

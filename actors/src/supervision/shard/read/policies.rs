@@ -34,7 +34,9 @@ fn mentions(format: &str, record: &str, path: &Path) -> bool {
         let (Value::Object(fields), [Segment::Field(name), rest @ ..]) = (value, way) else {
             return true;
         };
-        fields.iter().any(|(field_name, value)| fold_name(field_name) == fold_name(name) && follows(value, rest))
+        fields.iter().any(|(field_name, value)| {
+            fold_name(field_name) == fold_name(name) && follows(value, rest)
+        })
     }
     if format == "json" {
         let document = serde_json::from_str(record).unwrap_or_default();
@@ -62,10 +64,14 @@ fn coverage(
     path: &Path,
 ) -> Result<BTreeMap<String, Coverage>, WorkError> {
     let mut files = BTreeMap::<String, Coverage>::new();
-    let Some(table_batch) = output.entities.iter().find(|entity_batch| entity_batch.table == table) else { return Ok(files) };
+    let Some(table_batch) = output.entities.iter().find(|entity_batch| entity_batch.table == table)
+    else {
+        return Ok(files);
+    };
     let records = from_rows(&output.bronze).map_err(|e| WorkError::restart(e.to_string()))?;
     let locations = output.bronze["_location"].as_string::<i32>();
-    let arrived: BTreeSet<&str> = batch.arrivals.iter().map(|arrival| arrival.file.name.as_str()).collect();
+    let arrived: BTreeSet<&str> =
+        batch.arrivals.iter().map(|arrival| arrival.file.name.as_str()).collect();
     let offsets = table_batch.rows["_address_offset"].as_primitive::<Int64Type>().values();
     let columns = NameColumns::of(&table_batch.rows);
     for (row, at) in offsets.iter().map(|offset| *offset as usize).enumerate() {
@@ -133,7 +139,10 @@ async fn clears(
 fn is_held(services: &Services, shard: ShardId, file: &str) -> Result<bool, WorkError> {
     let shard = shard_record(services, shard)?;
     let all = services.catalog.view().deliveries(&shard, usize::MAX)?;
-    Ok(all.iter().find(|delivery| delivery.file.name == file).is_some_and(|delivery| delivery.question.is_some()))
+    Ok(all
+        .iter()
+        .find(|delivery| delivery.file.name == file)
+        .is_some_and(|delivery| delivery.question.is_some()))
 }
 
 impl ReadLoop {
@@ -173,8 +182,10 @@ impl ReadLoop {
                     continue;
                 };
                 for (file, covered) in coverage(&output, batch, &table.name, path)? {
-                    let begins =
-                        batch.arrivals.iter().any(|arrival| arrival.file.name == file && arrival.file.size > 0);
+                    let begins = batch
+                        .arrivals
+                        .iter()
+                        .any(|arrival| arrival.file.name == file && arrival.file.size > 0);
                     if covered.omitted.is_empty() {
                         continue;
                     }

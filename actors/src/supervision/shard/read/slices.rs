@@ -43,7 +43,9 @@ impl ReadLoop {
         offset: u64,
         questions: &mut Vec<Question>,
     ) -> Result<(), WorkError> {
-        let Some(export_arrival) = batch.arrivals.iter().find(|arrival| arrival.file.export.is_some()) else {
+        let Some(export_arrival) =
+            batch.arrivals.iter().find(|arrival| arrival.file.export.is_some())
+        else {
             return Ok(());
         };
         if export_arrival.is_new {
@@ -121,9 +123,12 @@ impl ReadLoop {
         let table = self.sliced_table()?;
         let shard = shard_record(&by.services, self.shard.id)?;
         let last = by.services.catalog.view().deliveries(&shard, 1)?.pop();
-        let staged_delivery = last.filter(|delivery| delivery.is_staged && delivery.offsets.contains(staged.first_offset));
-        let id =
-            staged_delivery.ok_or_else(|| WorkError::restart(format!("the file history lacks {name}")))?.id();
+        let staged_delivery = last.filter(|delivery| {
+            delivery.is_staged && delivery.offsets.contains(staged.first_offset)
+        });
+        let id = staged_delivery
+            .ok_or_else(|| WorkError::restart(format!("the file history lacks {name}")))?
+            .id();
         // A manifest or the connector's mode implies the rule.
         if table.rule() != Some(Rule::Replace(slice)) {
             record_rule(&by.services, "node", &table, Some(Rule::Replace(slice))).await?;

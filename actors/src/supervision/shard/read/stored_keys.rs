@@ -58,7 +58,9 @@ impl ReadLoop {
             wanted.keys().map(|digest| (digest.clone(), Vec::new())).collect();
         let mut visit = |key: &str, _: i64| {
             let digest = key.split_once(DIGEST_END).map_or(key, |(digest, _)| digest);
-            if let Some(keys) = keys_by_digest.get_mut(digest).filter(|keys| keys.len() < wanted[digest]) {
+            if let Some(keys) =
+                keys_by_digest.get_mut(digest).filter(|keys| keys.len() < wanted[digest])
+            {
                 keys.push(key.to_owned());
             }
         };

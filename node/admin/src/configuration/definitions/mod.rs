@@ -156,7 +156,9 @@ async fn review(cx: Context<'_>, proposal: &Proposal, packs: &mut [PackStep]) ->
             cx.handler.packs.review(proposal, candidate).await?;
         let name = candidate.pack.pack.name();
         let refusals = plan.iter().filter(|entry| entry.action() == pb::PackPlanAction::Refused);
-        refused.extend(refusals.map(|entry| format!("pack {name}: {}: {}", entry.entity, entry.reason)));
+        refused.extend(
+            refusals.map(|entry| format!("pack {name}: {}: {}", entry.entity, entry.reason)),
+        );
         // The files can also change masks, so the access rules report those that stay.
         let of_masks =
             cx.handler.base.engine().session(cx.id(), None)?.kept_masks(&candidate.pack.pack)?;
@@ -212,7 +214,11 @@ impl Planned {
         let mut kept = Vec::new();
         for (table, security) in &access.new.row_security {
             for (name, policy) in &security.policies {
-                let old = access.old.row_security.get(table).and_then(|security| security.policies.get(name));
+                let old = access
+                    .old
+                    .row_security
+                    .get(table)
+                    .and_then(|security| security.policies.get(name));
                 if old.is_some_and(|old| old.condition == policy.condition) {
                     kept.push(policy_title(table, name));
                 }
@@ -220,8 +226,9 @@ impl Planned {
         }
         let mut broken = cx.handler.packs.policy_conflicts(&self.proposal).await?;
         broken.retain(|entry| kept.contains(&entry.entity));
-        let mut refused =
-            Vec::from_iter(broken.iter().map(|conflict| format!("{}: {}", conflict.entity, conflict.reason)));
+        let mut refused = Vec::from_iter(
+            broken.iter().map(|conflict| format!("{}: {}", conflict.entity, conflict.reason)),
+        );
         refused.extend(self.broken_by_renames(cx, &access.new).await?);
         require_none(refused)
     }

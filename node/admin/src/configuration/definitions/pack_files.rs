@@ -105,7 +105,8 @@ pub(super) fn exported(loaded: &LoadedPack) -> Result<Folder, Error> {
         return Ok(Folder::new());
     }
     let mut folder = contents(loaded)?;
-    let release = builtin(loaded.pack.name()).filter(|builtin_files| *builtin_files == without_own(folder.clone()));
+    let release = builtin(loaded.pack.name())
+        .filter(|builtin_files| *builtin_files == without_own(folder.clone()));
     if let Some(release) = release {
         folder.retain(|path, _| OWN.contains(&path.as_str()));
         folder.insert(REFERENCE.to_owned(), format!("version: '{}'\n", version_of(&release)));
@@ -135,7 +136,9 @@ pub(super) fn expand(
     let current = version_of(&release);
     let version = version.unwrap_or_else(|| current.clone());
     let base_packs = [Some(release), pinned.map(contents).transpose()?.map(without_own)];
-    let Some(files) = base_packs.into_iter().flatten().find(|base_files| version_of(base_files) == version) else {
+    let Some(files) =
+        base_packs.into_iter().flatten().find(|base_files| version_of(base_files) == version)
+    else {
         return Err(invalid(format!(
             "version {version} is not pinned, and this release has version {current}; change \
              {REFERENCE}"

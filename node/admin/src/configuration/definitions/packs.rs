@@ -66,7 +66,8 @@ pub(super) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     for loaded in configured(cx)? {
         let name = pack_files::folder_name(loaded.pack.name());
         for (path, text) in exported(&loaded)? {
-            if name.is_empty() || path.split('/').any(|segment| segment.is_empty() || segment.starts_with('.'))
+            if name.is_empty()
+                || path.split('/').any(|segment| segment.is_empty() || segment.starts_with('.'))
             {
                 let pack = loaded.pack.name();
                 return Err(invalid(format!("{path:?} of pack {pack:?} cannot be a file")));
@@ -121,7 +122,9 @@ fn declared_version(
     });
     if pinned.pack.name() == SAVED_PACK {
         let mut saved = pinned.files.clone();
-        saved.retain(|(path, _)| files.iter().all(|(listed_path, _)| listed_path != path) && is_kept(path));
+        saved.retain(|(path, _)| {
+            files.iter().all(|(listed_path, _)| listed_path != path) && is_kept(path)
+        });
         files.extend(saved);
     }
     keep_published_rates(&pinned, &mut files)?;
@@ -162,7 +165,8 @@ fn adapted(pack: &Arc<LoadedPack>, others: &[Arc<LoadedPack>]) -> Result<Arc<Loa
     let custom_packs = others.iter().filter(|other| !other.has_builtin_name(BUILTIN));
     let mut taken = Vec::from_iter(custom_packs.flat_map(|other| other.pack.entities()));
     taken.retain(|entity| {
-        let mut rivals = pack.pack.entities().iter().filter(|rival| rival.table() == entity.table());
+        let mut rivals =
+            pack.pack.entities().iter().filter(|rival| rival.table() == entity.table());
         rivals.any(|rival| rival.name() != entity.name())
             && adapt::is_optional(&pack.pack, entity.table())
     });
@@ -204,8 +208,8 @@ fn read_folders(
             None => declared_version(cx, &folder, None).map_err(located)?,
         };
         let pack_name = pack.pack.name().to_owned();
-        let is_taken =
-            pack_name == PinViews::PACK || cx.handler.packs.pinned_version(cx.id(), &pack_name)?.is_some();
+        let is_taken = pack_name == PinViews::PACK
+            || cx.handler.packs.pinned_version(cx.id(), &pack_name)?.is_some();
         let declared = Declared { pack, folder: Some(folder), stated, former: None };
         if is_taken && find(&pack_name).is_none() {
             return Err(located(invalid(format!("the name {pack_name} is reserved"))));

@@ -111,7 +111,8 @@ pub(super) fn changes(old: &Views, new: &Views) -> Result<Vec<Change>, Error> {
     let schemas = [old, new].map(|views| BTreeSet::from_iter(views.schemas()));
     let mut all = Vec::new();
     for name in schemas[0].union(&schemas[1]) {
-        let [before, after] = schemas.each_ref().map(|schema_names| schema_names.contains(name).then(String::new));
+        let [before, after] =
+            schemas.each_ref().map(|schema_names| schema_names.contains(name).then(String::new));
         all.extend(Change::between(SCHEMA, *name, before, after));
     }
     for key in BTreeSet::from_iter(old.all.keys().chain(new.all.keys())) {

@@ -63,7 +63,11 @@ fn validate(request: &pb::ApplyFleetRequest) -> Result<(), Error> {
             return Err(invalid("the tenant `system` cannot be part of a fleet"));
         } else if !slugs.insert(slug) {
             return Err(invalid(format!("tenant {slug} is listed twice")));
-        } else if request.directories.get(directory).is_none_or(|directory| directory.files.is_empty()) {
+        } else if request
+            .directories
+            .get(directory)
+            .is_none_or(|directory| directory.files.is_empty())
+        {
             return Err(invalid(format!("tenant {slug}: {directory} has no configuration files")));
         }
     }

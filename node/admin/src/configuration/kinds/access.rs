@@ -126,7 +126,8 @@ fn repairs(old: &AccessRules, new: &AccessRules, table: &str) -> Vec<String> {
         let policy = rules.row_security.get(table)?.policies.get(name)?;
         Some(matches!(policy.binding, Some(PolicyBinding::Failed(_))))
     };
-    let names = new.row_security.get(table).into_iter().flat_map(|security| security.policies.keys());
+    let names =
+        new.row_security.get(table).into_iter().flat_map(|security| security.policies.keys());
     names
         .filter(|name| [old, new].map(|rules| is_broken(rules, name)) == [Some(true), Some(false)])
         .map(|name| format!("policy {name} is broken now, and will admit rows again"))

@@ -70,7 +70,9 @@ fn fill(
     } else if let Value::Object(all) = value {
         all.iter_mut().try_for_each(|(key, member)| fill(cx, member, &stored[key], kept))?;
     } else if let Value::Array(all) = value {
-        all.iter_mut().enumerate().try_for_each(|(at, element)| fill(cx, element, &stored[at], kept))?;
+        all.iter_mut()
+            .enumerate()
+            .try_for_each(|(at, element)| fill(cx, element, &stored[at], kept))?;
     }
     Ok(())
 }
@@ -90,7 +92,8 @@ pub(super) fn resolve(
         None if field == TAP_SETTINGS && declared.is_object() => {
             // The plan shows whether these settings are the stored ones.
             cx.permit(Action::ManageConnectors)?;
-            let settings = stored.as_ref().and_then(|secret| serde_json::from_str(&secret.text).ok());
+            let settings =
+                stored.as_ref().and_then(|secret| serde_json::from_str(&secret.text).ok());
             fill(cx, &mut declared, &settings.unwrap_or_default(), &mut kept)?;
             let why = || invalid("config: another tap needs new credentials");
             (Some(declared.to_string()), kept.first().map_or_else(why, Reference::missing))
@@ -124,8 +127,11 @@ pub(super) async fn remember(
     applied: &[Resolved],
 ) -> Result<(), Error> {
     let catalog = &cx.handler.base.services().catalog;
-    for secret in applied.iter().filter(|secret| [TAP_SETTINGS, REFRESH_TOKEN].contains(&secret.field)) {
-        let Some((value, stored)) = secret.value.as_ref().zip(secrets::stored(cx, id, secret.field)?)
+    for secret in
+        applied.iter().filter(|secret| [TAP_SETTINGS, REFRESH_TOKEN].contains(&secret.field))
+    {
+        let Some((value, stored)) =
+            secret.value.as_ref().zip(secrets::stored(cx, id, secret.field)?)
         else {
             continue;
         };

@@ -53,21 +53,29 @@ fn reference(name: &str, field: &str) -> Reference {
 }
 
 fn describe(cx: Context<'_>, connector: &Connector) -> Result<Source, Error> {
-    let mut config: Map<String, Value> = serde_json::from_str(&connector.config_json).unwrap_or_default();
+    let mut config: Map<String, Value> =
+        serde_json::from_str(&connector.config_json).unwrap_or_default();
     for field in cx.handler.connectors.kind(&connector.kind)?.secret_keys() {
         if config.remove(*field).is_some() || secrets::stored(cx, connector.id, field)?.is_some() {
             config.insert((*field).to_owned(), json!(reference(&connector.name, field)));
         }
     }
     let paused = connector.status == ConnectorStatus::Paused;
-    Ok(Source { kind: connector.kind.clone(), renamed_from: RenamedFrom::default(), paused, config })
+    Ok(Source {
+        kind: connector.kind.clone(),
+        renamed_from: RenamedFrom::default(),
+        paused,
+        config,
+    })
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     cx.permit(Action::ReadConnectors)?;
     let mut all = BTreeMap::new();
     let mut used = BTreeSet::new();
-    for (name, connector) in read(cx)?.into_iter().filter(|(_, connector)| !connector.reads_uploads()) {
+    for (name, connector) in
+        read(cx)?.into_iter().filter(|(_, connector)| !connector.reads_uploads())
+    {
         let mut source = describe(cx, &connector)?;
         for value in source.config.values_mut() {
             if let Some(reference) = Reference::of(value) {
@@ -117,7 +125,10 @@ pub(crate) async fn plan<'a>(
         let r = pb::DeleteConnectorRequest { tenant, connector, ..Default::default() };
         steps.add(phase, change, cx.handler.connectors.delete_connector(cx.request(r)));
         if needs_room {
-            steps.rehearse(Command::DeleteConnector { tenant: cx.id(), connector: pruned_connector.id });
+            steps.rehearse(Command::DeleteConnector {
+                tenant: cx.id(),
+                connector: pruned_connector.id,
+            });
         }
         names.remove(name);
     }
@@ -225,7 +236,10 @@ fn inherit(config: &mut Map<String, Value>, old: &Source) {
         && config.get("start").is_some_and(|start| start == "newest")
     {
         config.extend(
-            old.config.get("start").filter(is_time).map(|start| ("start".to_owned(), start.clone())),
+            old.config
+                .get("start")
+                .filter(is_time)
+                .map(|start| ("start".to_owned(), start.clone())),
         );
     }
 }

@@ -131,7 +131,8 @@ pub(crate) async fn plan<'a>(
         old.provider.issuer == provider.issuer && old.provider.client_id == provider.client_id
     });
     let kept = kept.and_then(|old| old.secret.as_deref());
-    let secret = reference.map(|reference| reference.value(cx, Action::ManageUsers, kept)).transpose()?;
+    let secret =
+        reference.map(|reference| reference.value(cx, Action::ManageUsers, kept)).transpose()?;
     let is_rotated = kept.is_some() && secret.is_some() && kept != secret.as_deref();
     let notes = Vec::from_iter(is_rotated.then(|| "client_secret changes".to_owned()));
     let new =

@@ -31,7 +31,9 @@ struct Timing {
 fn read(cx: Context<'_>) -> Result<BTreeMap<String, Timing>, Error> {
     cx.permit(Action::ReadConnectors)?;
     let mut all = BTreeMap::new();
-    for (name, of) in connectors::read(cx)?.into_iter().filter(|(_, connector)| !connector.reads_uploads()) {
+    for (name, of) in
+        connectors::read(cx)?.into_iter().filter(|(_, connector)| !connector.reads_uploads())
+    {
         if let Some(schedule) =
             cx.handler.base.services().catalog.view().get::<Schedules>(&(cx.id(), of.id))?
         {

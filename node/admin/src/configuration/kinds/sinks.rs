@@ -126,7 +126,10 @@ async fn plan_one<'a>(
     // A stored secret must never be sent to another address.
     let kept = old.as_ref().filter(|old| old.shown.kind == new.kind && old.shown.url == new.url);
     let kept = kept.and_then(|old| old.secret.as_deref());
-    let secret = new.secret.map(|reference| reference.value(cx, Action::ManageConnectors, kept)).transpose()?;
+    let secret = new
+        .secret
+        .map(|reference| reference.value(cx, Action::ManageConnectors, kept))
+        .transpose()?;
     let is_rotated = kept.is_some() && secret.is_some() && kept != secret.as_deref();
     let kind = match new.kind {
         Store::Pgvector => pb::SinkKind::Pgvector,

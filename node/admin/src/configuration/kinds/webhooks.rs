@@ -90,15 +90,23 @@ fn normalized(url: String) -> String {
 }
 
 fn open(cx: Context<'_>, webhook: Webhook) -> Result<Resolved, Error> {
-    let secret =
-        cx.handler.base.services().secrets.open_webhook(webhook.tenant_id, &webhook.name, &webhook.secret)?;
+    let secret = cx.handler.base.services().secrets.open_webhook(
+        webhook.tenant_id,
+        &webhook.name,
+        &webhook.secret,
+    )?;
     let (format, url, secret) = match webhook.format {
         WebhookFormat::Alerts => (Format::Alerts, webhook.url, secret),
         WebhookFormat::OpenLineage => (Format::Openlineage, webhook.url, secret),
         WebhookFormat::Slack => (Format::Slack, secret, String::new()),
         WebhookFormat::Teams => (Format::Teams, secret, String::new()),
     };
-    Ok(Resolved { url: normalized(url), format, kinds: webhook.kinds.into_iter().collect(), secret })
+    Ok(Resolved {
+        url: normalized(url),
+        format,
+        kinds: webhook.kinds.into_iter().collect(),
+        secret,
+    })
 }
 
 fn read(cx: Context<'_>) -> Result<BTreeMap<String, Resolved>, Error> {
@@ -155,7 +163,9 @@ pub(crate) fn plan<'a>(
             all.insert(name, new);
         }
     }
-    all.retain(|_, webhook| webhook.format != Format::Openlineage && webhook.kinds.contains(watches::KIND));
+    all.retain(|_, webhook| {
+        webhook.format != Format::Openlineage && webhook.kinds.contains(watches::KIND)
+    });
     Ok(all.into_keys().collect())
 }
 

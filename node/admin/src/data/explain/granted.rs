@@ -31,7 +31,9 @@ pub(super) fn granted(
     });
     if !hidden.is_empty() {
         let tables = Vec::from_iter(hidden).join(", ");
-        explanation.notices.insert(0, format!("the rows of these tables are hidden from you: {tables}"));
+        explanation
+            .notices
+            .insert(0, format!("the rows of these tables are hidden from you: {tables}"));
     }
     explanation
 }

@@ -49,7 +49,9 @@ impl ExplainHandler {
             for (other, local_column) in &step.on {
                 let other = format!("s{i}.{}", quote::identifier(other));
                 places.push(match i.checked_sub(1) {
-                    Some(before) => format!("{other} = s{before}.{}", quote::identifier(local_column)),
+                    Some(before) => {
+                        format!("{other} = s{before}.{}", quote::identifier(local_column))
+                    }
                     None => format!("{other} = {}", quote::literal(&row.text(local_column, 0)?)),
                 });
             }
@@ -86,7 +88,9 @@ impl ExplainHandler {
                         to_json(&format!("silver.{}", step.table))?,
                     )]);
                     let mut take = |name: &str, from: &str| {
-                        joined_row.remove(from).and_then(|value| step_cells.insert(name.to_owned(), value))
+                        joined_row
+                            .remove(from)
+                            .and_then(|value| step_cells.insert(name.to_owned(), value))
                     };
                     take("scope", &format!("scope{i}"));
                     take("key", &format!("key{i}"));

@@ -51,8 +51,9 @@ impl ExplainHandler {
             matches!(&metric.formula, Formula::Part(p) if p.aggregate == Aggregate::Sum && !p.distinct)
         });
         let total = cell(&row, &r.column)?.trim_matches('"').parse().ok().filter(|_| is_sum);
-        let rows =
-            self.rows_and_sources(&session, metric_cell.rows, (AMOUNT, total), r.limit as usize).await?;
+        let rows = self
+            .rows_and_sources(&session, metric_cell.rows, (AMOUNT, total), r.limit as usize)
+            .await?;
         Ok(pb::ExplainResponse {
             table: r.table.clone(),
             row_json: text(json(&row)?.first())?,
@@ -73,7 +74,8 @@ fn question(model: &str, r: &pb::ExplainRequest) -> Result<Question, Error> {
     } else {
         Question::parse(&r.question)
     };
-    let question = question.filter(|question| question.comparison.is_none() && question.known_at.len() < 2);
+    let question =
+        question.filter(|question| question.comparison.is_none() && question.known_at.len() < 2);
     let question =
         question.ok_or_else(|| invalid("a trace needs a question about one period and instant"))?;
     let metrics = vec![format!("{model}.{}", r.column.trim_end_matches(MISSING))];

@@ -23,7 +23,8 @@ impl MetricHandler {
         let wanted = &request.get_ref().model;
         if !wanted.is_empty() && definitions.model(wanted).is_none() {
             let model_names: Vec<_> = definitions.models.iter().map(|model| &model.name).collect();
-            let message = format!("model {wanted} does not exist{}", suggestion(wanted, &model_names));
+            let message =
+                format!("model {wanted} does not exist{}", suggestion(wanted, &model_names));
             return Err(Error::new(ErrorCode::NotFound, message));
         }
         let mut metrics = Vec::new();

@@ -49,7 +49,8 @@ impl MetricHandler {
         let work = async move { period.explain(&definitions, &r.metric, &r.filters, limit).await };
         let mut change = services.work.clone().of_tenant(tenant, work).await?;
         for line in change.parts.iter_mut().flat_map(|part| &mut part.lines) {
-            line.records.retain(|record| reader.require_trace(Layer::Silver, &record.table).is_ok());
+            line.records
+                .retain(|record| reader.require_trace(Layer::Silver, &record.table).is_ok());
         }
         let view = services.catalog.view();
         let is_known = change.lacking_rates.is_empty();

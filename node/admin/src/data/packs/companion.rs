@@ -13,7 +13,10 @@ const USAGE: &str = "aws-usage";
 
 /// Returns the files of a built-in pack, or none for another name.
 pub(crate) fn builtin_files(name: &str) -> Vec<pb::PackFile> {
-    let files = BUILTIN.iter().filter(|(builtin_name, _)| *builtin_name == name).flat_map(|(_, files)| files.iter());
+    let files = BUILTIN
+        .iter()
+        .filter(|(builtin_name, _)| *builtin_name == name)
+        .flat_map(|(_, files)| files.iter());
     files
         .map(|&(path, text)| pb::PackFile { path: path.to_owned(), content: text.into() })
         .collect()

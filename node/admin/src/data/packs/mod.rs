@@ -133,7 +133,8 @@ impl PackHandler {
         let requested = request.get_ref().clone();
         let caller = self.base.caller(&request, &requested.tenant, Action::ReadPacks)?;
         let pinned = self.pinned_version(caller.tenant.id, &requested.pack)?;
-        let pinned = pinned.as_ref().filter(|_| requested.prefer_pinned).map(|loaded| loaded.pack.hash());
+        let pinned =
+            pinned.as_ref().filter(|_| requested.prefer_pinned).map(|loaded| loaded.pack.hash());
         let record = self.pack(caller.tenant.id, pinned.unwrap_or(&requested.pack))?;
         let files = record.files.iter().filter(|f| f.path != KEY_REPAIRS && f.path != ADAPTATION);
         let files = files
@@ -421,15 +422,19 @@ impl PackHandler {
             .find(|f| f.path == SETTINGS)
             .and_then(|f| pack.settings().inherit(&f.content));
         carried_files.retain(|f| [RATES, FOLLOWED_RATES, KEY_REPAIRS].contains(&f.path.as_str()));
-        carried_files.retain(|f| f.path != FOLLOWED_RATES || files.iter().all(|sent| sent.path != RATES));
-        carried_files.extend(settings.map(|content| PackFile { path: SETTINGS.to_owned(), content }));
+        carried_files
+            .retain(|f| f.path != FOLLOWED_RATES || files.iter().all(|sent| sent.path != RATES));
+        carried_files
+            .extend(settings.map(|content| PackFile { path: SETTINGS.to_owned(), content }));
         carried_files.retain(|f| files.iter().all(|sent| sent.path != f.path));
         let adaptation = adapt::file(&self.base.services().catalog.view(), tenant, &pack)?;
         if carried_files.is_empty() && adaptation.is_none() {
             return Ok(Ok(pack));
         }
         files.extend(adaptation);
-        files.extend(carried_files.into_iter().map(|f| pb::PackFile { path: f.path, content: f.content }));
+        files.extend(
+            carried_files.into_iter().map(|f| pb::PackFile { path: f.path, content: f.content }),
+        );
         Ok(parse(files))
     }
 }

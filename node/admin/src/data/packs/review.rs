@@ -56,7 +56,13 @@ impl PackHandler {
         tenant: TenantId,
         name: &str,
     ) -> Result<Option<Arc<LoadedPack>>, Error> {
-        Ok(self.base.engine().packs(tenant)?.iter().find(|loaded| loaded.pack.name() == name).cloned())
+        Ok(self
+            .base
+            .engine()
+            .packs(tenant)?
+            .iter()
+            .find(|loaded| loaded.pack.name() == name)
+            .cloned())
     }
 
     /// Resolves the supplied files, or the named version if there are none, as a pin would.

@@ -152,7 +152,8 @@ impl PackHandler {
     ) -> Result<Vec<pb::PackPlanEntry>, Error> {
         let tenant = proposal.tenant;
         let stored = self.base.views(proposal.tenant)?;
-        let proposed = proposal.views.as_ref().map(|view_pack| Views::of(std::slice::from_ref(view_pack)));
+        let proposed =
+            proposal.views.as_ref().map(|view_pack| Views::of(std::slice::from_ref(view_pack)));
         let views = proposed.unwrap_or_else(|| Arc::clone(&stored));
         if views.all.is_empty() && stored.all.is_empty() {
             return Ok(Vec::new());
@@ -190,7 +191,8 @@ impl PackHandler {
         let names = failed.iter().map(|(name, _)| name.clone()).collect();
         let before = self.base.view_session(tenant)?;
         let already_broken = before.recheck_views(&mut Views::clone(&stored), names).await;
-        let is_new = |(name, _): &(String, Error)| already_broken.iter().all(|(other, _)| other != name);
+        let is_new =
+            |(name, _): &(String, Error)| already_broken.iter().all(|(other, _)| other != name);
         broken.extend(failed.into_iter().filter(is_new).map(|(name, e)| (name, e.message)));
         broken.sort_by(|a, b| a.0.cmp(&b.0));
         broken.dedup_by(|a, b| a.0 == b.0);

@@ -290,7 +290,10 @@ pub(super) fn parts(
     let kind = SourceKind::named(&source);
     if kind.is_none() && source != SELLER_NAME {
         let available = Vec::from_iter(sources().into_iter().map(|(name, _)| name)).join(", ");
-        return Err(invalid(format!("unknown source {:?}; expected one of {available}", settings.source)));
+        return Err(invalid(format!(
+            "unknown source {:?}; expected one of {available}",
+            settings.source
+        )));
     }
     let name = if name.is_empty() { source.replace('_', "-") } else { name.to_owned() };
     let mut config = configuration(settings)?;

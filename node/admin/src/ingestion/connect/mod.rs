@@ -61,7 +61,8 @@ impl ConnectHandler {
             .id;
         let node = self.base.services().reach.node_role.as_deref();
         let id = external_id(tenant);
-        let parts = request.into_inner().settings.map(|settings| forms::parts(&settings, "", tenant));
+        let parts =
+            request.into_inner().settings.map(|settings| forms::parts(&settings, "", tenant));
         let permissions = policy::permissions(&parts.transpose()?.unwrap_or_default());
         let pretty = |json: Value| format!("{json:#}");
         Ok(pb::DescribeSourcesResponse {

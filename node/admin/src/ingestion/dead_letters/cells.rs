@@ -13,7 +13,8 @@ pub(super) fn split(format: &str, payload: &[u8]) -> Option<(Vec<String>, Vec<St
     if cells(line, dialect, &mut split_cells).is_err() {
         cells(line, Dialect { quotes: Quotes::Text, ..dialect }, &mut split_cells).ok()?;
     }
-    let mut values: Vec<String> = split_cells.into_iter().map(|cell| cell.text.into_owned()).collect();
+    let mut values: Vec<String> =
+        split_cells.into_iter().map(|cell| cell.text.into_owned()).collect();
     values.resize(values.len().max(names.len()), String::new());
     let last = values.split_off(names.len().checked_sub(1)?);
     values.push(last.join(&char::from(dialect.delimiter).to_string()));

@@ -31,8 +31,13 @@ impl ConnectorSync {
         let outcome = self.read(at, &stream).await;
         self.update(|progress| {
             let stream_progress = &mut progress.streams[at];
-            stream_progress.set_state(if outcome.is_ok() { SyncState::Succeeded } else { SyncState::Failed });
-            stream_progress.error = outcome.as_ref().err().map(|e| e.message.clone()).unwrap_or_default();
+            stream_progress.set_state(if outcome.is_ok() {
+                SyncState::Succeeded
+            } else {
+                SyncState::Failed
+            });
+            stream_progress.error =
+                outcome.as_ref().err().map(|e| e.message.clone()).unwrap_or_default();
         });
         outcome.map_err(|e| Error { message: format!("stream {stream}: {}", e.message), ..e })
     }

@@ -57,7 +57,8 @@ fn is_optional(path: &str) -> bool {
 
 /// Fails if a file is in a linked folder, whose files belong to another directory.
 fn require_unlinked(root: &Path, path: &str) -> Result<(), Error> {
-    let folders = Path::new(path).ancestors().skip(1).filter(|folder| !folder.as_os_str().is_empty());
+    let folders =
+        Path::new(path).ancestors().skip(1).filter(|folder| !folder.as_os_str().is_empty());
     match folders.map(|folder| root.join(folder)).find(|folder| folder.is_symlink()) {
         Some(link) => Err(invalid(format!(
             "{} is a symbolic link; export to another directory",

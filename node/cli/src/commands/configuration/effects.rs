@@ -11,7 +11,9 @@ pub(super) fn lines(effects: &ConfigurationEffects) -> Vec<String> {
     let mut rebuilt = Vec::from_iter(effects.tables.iter().filter_map(table));
     let stored = effects.definitions.iter().filter(|definition| definition.action != "change");
     rebuilt.extend(
-        stored.filter(|definition| ["mart", "view", "index"].contains(&&*definition.kind)).map(plan::describe),
+        stored
+            .filter(|definition| ["mart", "view", "index"].contains(&&*definition.kind))
+            .map(plan::describe),
     );
     let is_withheld = effects.figures_withheld;
     let sections = [
@@ -23,7 +25,9 @@ pub(super) fn lines(effects: &ConfigurationEffects) -> Vec<String> {
         ("Not determined", effects.notices.clone()),
     ];
     let mut all = Vec::new();
-    for (title, section_lines) in sections.into_iter().filter(|(_, section_lines)| !section_lines.is_empty()) {
+    for (title, section_lines) in
+        sections.into_iter().filter(|(_, section_lines)| !section_lines.is_empty())
+    {
         all.push(format!("{title}:"));
         all.extend(section_lines.iter().map(|line| format!("  {line}")));
     }
@@ -74,8 +78,8 @@ fn mart(diff: &MartDiff, is_withheld: bool) -> Option<String> {
 
 fn metric(diff: &MetricDiff, is_withheld: bool) -> String {
     let month = if diff.month.is_empty() { String::new() } else { format!(" in {}", diff.month) };
-    let [before, after] =
-        [&diff.before, &diff.after].map(|text| if text.is_empty() { "none" } else { text.as_str() });
+    let [before, after] = [&diff.before, &diff.after]
+        .map(|text| if text.is_empty() { "none" } else { text.as_str() });
     match diff.failed.as_str() {
         "" if is_withheld => format!("{}{month} changes", diff.metric),
         "" => format!("{}{month}: {before} -> {after}", diff.metric),

@@ -85,7 +85,8 @@ fn variables_in(file: &Path) -> Result<Vec<(String, String)>, Error> {
 
 pub(crate) async fn export(ctx: &Context, args: ExportArgs) -> Result<(), Error> {
     let request = ExportConfigurationRequest { tenant: ctx.tenant() };
-    let response = ctx.admin().await?.export_configuration(request).await.map_err(|s| explain(&s))?;
+    let response =
+        ctx.admin().await?.export_configuration(request).await.map_err(|s| explain(&s))?;
     let files = response.into_inner().files;
     directory::write(&args.dir, &files, args.replace)?;
     let paths = Vec::from_iter(files.iter().map(|file| file.path.as_str()));
@@ -192,7 +193,10 @@ fn print(ctx: &Context, response: &ApplyConfigurationResponse, is_plan: bool) ->
     if is_plan {
         parts.extend(all.iter().map(|change| changes::lines(change).join("\n")));
         parts.extend(
-            effects.iter().map(|effect| effects::lines(effect).join("\n")).filter(|text| !text.is_empty()),
+            effects
+                .iter()
+                .map(|effect| effects::lines(effect).join("\n"))
+                .filter(|text| !text.is_empty()),
         );
         parts.push(format!(
             "plan: {created} to create, {updated} to update, {deleted} to delete; fingerprint {fingerprint}"

@@ -78,7 +78,8 @@ impl Destination<'_> {
             stored.iter().any(|pack| pack.name == name && pack.pinned_by.contains(&tenant))
         };
         let missing = PACKS.iter().filter(|pack| !is_pinned(pack));
-        let builtin_packs = missing.filter_map(|pack| BUILTIN.iter().find(|(name, _)| name == pack));
+        let builtin_packs =
+            missing.filter_map(|pack| BUILTIN.iter().find(|(name, _)| name == pack));
         Ok(Vec::from_iter(builtin_packs.map(|(_, files)| {
             files.iter().map(|(path, text)| ((*path).to_owned(), Vec::from(*text))).collect()
         })))

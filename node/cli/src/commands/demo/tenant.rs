@@ -73,7 +73,12 @@ fn unless_exists<T>(created: Result<T, Status>) -> Result<(), Error> {
 /// Creates the tenant and its user unless they exist, and returns its slug.
 async fn create(admin: &mut Admin, name: String) -> Result<String, Error> {
     let caller = admin.get_caller(GetCallerRequest::default()).await.map_err(|s| explain(&s))?;
-    if !caller.get_ref().permissions.iter().any(|permission| permission == Action::ManageTenants.name()) {
+    if !caller
+        .get_ref()
+        .permissions
+        .iter()
+        .any(|permission| permission == Action::ManageTenants.name())
+    {
         let message = "the demo creates its own tenant, which this token may not do; use the \
                        token of an administrator of the `system` tenant, or run it in an empty \
                        directory without --server and --token to start a local node";

@@ -108,7 +108,9 @@ pub(super) async fn load(
     let sender = requests.clone();
     let bar = progress.sending(sizes.sum());
     let mut sending = Box::pin(async move {
-        tokio::task::spawn_blocking(move || send(owned_files, &sender, &bar)).await.map_err(internal)?
+        tokio::task::spawn_blocking(move || send(owned_files, &sender, &bar))
+            .await
+            .map_err(internal)?
     });
     let mut printed = 0;
     loop {

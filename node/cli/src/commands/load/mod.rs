@@ -211,7 +211,11 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
     if let Some(why) = discovered.unreadable.first().filter(|_| is_replacement) {
         return Err(lakewright_load::incomplete_replacement(why));
     }
-    discovered.notices.iter().chain(&discovered.unreadable).for_each(|notice| ctx.out.remark(notice));
+    discovered
+        .notices
+        .iter()
+        .chain(&discovered.unreadable)
+        .for_each(|notice| ctx.out.remark(notice));
     let (ctx, is_new) = local::ready(ctx).await?;
     let ctx = &ctx;
     let admin = ctx.admin().await?;
@@ -239,7 +243,8 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
     };
     let mut is_planned = false;
     let result =
-        Box::pin(call::load(ctx.out, admin.clone(), options, &discovered.files, &mut is_planned)).await;
+        Box::pin(call::load(ctx.out, admin.clone(), options, &discovered.files, &mut is_planned))
+            .await;
     let is_refused = result.as_ref().is_err_and(|e| e.code == ErrorCode::InvalidArgument);
     if is_refused && is_new && !is_planned {
         local::end(ctx).await?;

@@ -64,7 +64,11 @@ fn described(mut answer: Value, ask: &Bound, mut notices: Vec<String>) -> Value 
 
 impl Assistant {
     /// Returns the answer as text and as data.
-    pub(super) async fn answer(&self, tool: &str, arguments: &Value) -> Result<(String, Value), Error> {
+    pub(super) async fn answer(
+        &self,
+        tool: &str,
+        arguments: &Value,
+    ) -> Result<(String, Value), Error> {
         let args = &Arguments::new(tool, arguments)?;
         let linked = match tool {
             "list_metrics" => Box::pin(self.list_metrics(args)).await,
@@ -89,7 +93,8 @@ impl Assistant {
             reqwest::Url::parse_with_params(&format!("{base}{address}"), params).ok()
         });
         answer["console_url"] = json!(url.map(String::from));
-        let short = brief(answer.clone(), arguments["limit"].is_null(), arguments["query"].as_str());
+        let short =
+            brief(answer.clone(), arguments["limit"].is_null(), arguments["query"].as_str());
         Ok((short.to_string(), if self.has_whole_data { answer } else { short }))
     }
 

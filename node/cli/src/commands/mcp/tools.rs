@@ -171,12 +171,19 @@ impl<'a> Arguments<'a> {
     pub(super) fn new(tool: &str, arguments: &'a Value) -> Result<Self, Error> {
         let definition = TOOLS.iter().find(|definition| definition.name == tool);
         let definition = definition.ok_or_else(|| invalid(format!("unknown tool {tool}")))?;
-        if let Some((name, ..)) = definition.required.iter().find(|(name, ..)| arguments[*name].is_null()) {
+        if let Some((name, ..)) =
+            definition.required.iter().find(|(name, ..)| arguments[*name].is_null())
+        {
             return Err(invalid(format!("{tool} requires the argument {name}")));
         }
-        for (name, value) in arguments.as_object().into_iter().flatten().filter(|(_, v)| !v.is_null()) {
-            let parameter =
-                definition.required.iter().chain(definition.optional).find(|p| p.0 == name.as_str());
+        for (name, value) in
+            arguments.as_object().into_iter().flatten().filter(|(_, v)| !v.is_null())
+        {
+            let parameter = definition
+                .required
+                .iter()
+                .chain(definition.optional)
+                .find(|p| p.0 == name.as_str());
             let expected = match parameter.map(|parameter| parameter.1) {
                 None => return Err(invalid(format!("{tool} has no argument {name}"))),
                 Some(Text) if !value.is_string() => "a string".to_owned(),

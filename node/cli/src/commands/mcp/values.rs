@@ -97,15 +97,16 @@ fn hint(wanted: &str, existing: &[String]) -> String {
         let simple = Vec::from_iter(existing.iter().map(|value| simplify(value)));
         let mut near = nearest(&simplify(wanted), simple.iter().map(String::as_str));
         near.dedup();
-        let pairs = near
-            .iter()
-            .flat_map(|near| simple.iter().zip(existing).filter(move |(simplified, _)| simplified == near));
+        let pairs = near.iter().flat_map(|near| {
+            simple.iter().zip(existing).filter(move |(simplified, _)| simplified == near)
+        });
         let values = Vec::from_iter(pairs.take(EXAMPLES).map(|(_, value)| quote::literal(value)));
         if !values.is_empty() {
             return format!("; the nearest values are {}", values.join(", "));
         }
     }
-    let examples = Vec::from_iter(existing.iter().take(EXAMPLES).map(|value| quote::literal(value)));
+    let examples =
+        Vec::from_iter(existing.iter().take(EXAMPLES).map(|value| quote::literal(value)));
     match examples.is_empty() {
         true => String::new(),
         false => format!("; list_dimension_values returns values such as {}", examples.join(", ")),

@@ -26,5 +26,6 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     };
     let response = ctx.admin().await?.configure_calendar(request).await.map_err(|s| explain(&s))?;
     let calendar = response.into_inner();
-    ctx.out.one(&json!({ "zone": calendar.zone, "fiscal_year_starts": calendar.fiscal_year_starts }))
+    ctx.out
+        .one(&json!({ "zone": calendar.zone, "fiscal_year_starts": calendar.fiscal_year_starts }))
 }

@@ -110,8 +110,9 @@ pub(super) async fn list(ctx: &Context, args: ListArgs) -> Result<(), Error> {
         month: month.clone(),
         ..Default::default()
     };
-    let response = lakewright_api::whole_list!(ctx.admin().await?, list_closings, closings, request)
-        .map_err(|s| explain(&s))?;
+    let response =
+        lakewright_api::whole_list!(ctx.admin().await?, list_closings, closings, request)
+            .map_err(|s| explain(&s))?;
     let closings = response.into_inner().closings;
     if month.is_empty() {
         let columns = [

@@ -49,8 +49,10 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     }
     let mut rows = derived::rows(&found.contributors);
     for row in &mut rows {
-        let null = |name: &String| if comparison.masked.contains(name) { "(hidden)" } else { "(null)" };
-        let values = comparison.by.iter().map(|name| row["key"][name].as_str().unwrap_or(null(name)));
+        let null =
+            |name: &String| if comparison.masked.contains(name) { "(hidden)" } else { "(null)" };
+        let values =
+            comparison.by.iter().map(|name| row["key"][name].as_str().unwrap_or(null(name)));
         let key = values.collect::<Vec<_>>().join(", ");
         row["key"] = key.into();
     }

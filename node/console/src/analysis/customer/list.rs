@@ -175,7 +175,8 @@ async fn columns(cx: &Context, parts: &mut Parts) -> Result<Vec<Column>> {
     let defined = catalog::metrics(cx).await?.metrics;
     let mut columns = Vec::new();
     for figure in &FIGURES {
-        if defined.iter().all(|metric| format!("{}.{}", metric.model, metric.name) != figure.metric) {
+        if defined.iter().all(|metric| format!("{}.{}", metric.model, metric.name) != figure.metric)
+        {
             continue;
         }
         let question = Question::of([figure.metric]).grouped_by(ID);

@@ -128,7 +128,10 @@ impl Overview {
     async fn add_figures(&mut self, cx: &Context) -> Result<()> {
         let defined = super::catalog::metrics(cx).await?.metrics;
         for (metric, range) in FIGURES {
-            if defined.iter().all(|definition| format!("{}.{}", definition.model, definition.name) != metric) {
+            if defined
+                .iter()
+                .all(|definition| format!("{}.{}", definition.model, definition.name) != metric)
+            {
                 continue;
             }
             let ask =
@@ -138,7 +141,8 @@ impl Overview {
             let result = answer(cx, &ask).await;
             let Some(result) = self.parts.admit(&look.label, result)? else { continue };
             let value = result.rows.first().and_then(|row| row[0].as_deref());
-            let parts = result.passport.omissions.iter().find_map(|omission| omission.total.clone());
+            let parts =
+                result.passport.omissions.iter().find_map(|omission| omission.total.clone());
             let text = value.map(|value| look.show(value)).or(parts);
             let text = text.unwrap_or_else(|| "–".to_owned());
             self.parts.passport.omissions.extend(result.passport.omissions);

@@ -62,7 +62,11 @@ pub(crate) async fn show(cx: Context) -> Result<Response> {
     let body = Offer {
         name: offers.get(row, "offer").unwrap_or(cx.param("id")).to_owned(),
         customer: text("customer_name"),
-        customer_href: directory.customers.first().map(|customer| href(&customer.id)).unwrap_or_default(),
+        customer_href: directory
+            .customers
+            .first()
+            .map(|customer| href(&customer.id))
+            .unwrap_or_default(),
         figures: vec![
             fact("Status", shown("offer_status", &fmt::label)),
             fact("Value", shown("offered", &amount)),

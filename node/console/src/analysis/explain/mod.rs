@@ -205,8 +205,9 @@ fn explanation(cx: &Context, explained: &pb::ExplainResponse) -> Explanation {
     }
     let is_cell = !explained.column.is_empty();
     // A stored value is shown as it is.
-    let shown =
-        |text: &str| if explained.origin.is_some() { text.to_owned() } else { without_padding(text) };
+    let shown = |text: &str| {
+        if explained.origin.is_some() { text.to_owned() } else { without_padding(text) }
+    };
     let mut body = Explanation {
         reads_runs: cx.can(Action::ReadRuns),
         title: if is_cell { explained.column.clone() } else { "Row".to_owned() },

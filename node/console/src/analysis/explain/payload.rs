@@ -28,9 +28,11 @@ pub(super) fn pieces(payload: &[u8], format: &str, paths: &[String]) -> Vec<Piec
     };
     let mut marks: Vec<Range<usize>> = Vec::new();
     for path in paths {
-        let selections: Vec<_> = alternatives(path).unwrap_or_default().iter().map(select).collect();
+        let selections: Vec<_> =
+            alternatives(path).unwrap_or_default().iter().map(select).collect();
         let has_value = |at: &Range<usize>| !at.is_empty() && &payload[at.clone()] != b"null";
-        let chosen = selections.iter().find(|ranges| ranges.iter().any(has_value)).or(selections.first());
+        let chosen =
+            selections.iter().find(|ranges| ranges.iter().any(has_value)).or(selections.first());
         marks.extend(chosen.into_iter().flatten().cloned());
     }
     marks.sort_by_key(|mark| mark.start);

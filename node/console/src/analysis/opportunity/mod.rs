@@ -133,7 +133,8 @@ impl Related {
             if !readable.iter().any(|name| name == table) {
                 return Ok::<_, Error>(None);
             }
-            let selected = select(cx, &format!("SELECT * FROM {table} WHERE {condition}"), 1).await?;
+            let selected =
+                select(cx, &format!("SELECT * FROM {table} WHERE {condition}"), 1).await?;
             Ok(selected.rows.first().and_then(|row| selected.get(row, column)).map(str::to_owned))
         };
         let id = literal_of(ID);
@@ -223,7 +224,10 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         is_sandbox: deal.get("catalog") == Some("Sandbox"),
         figures: figures(deal, &related),
         details: details(deal, related),
-        notes: NOTES.iter().filter_map(|(label, column)| Fact::of(label, deal.text(column))).collect(),
+        notes: NOTES
+            .iter()
+            .filter_map(|(label, column)| Fact::of(label, deal.text(column)))
+            .collect(),
         team: Team::of(deal),
         similar: Box::pin(Similar::to(&cx, deal)).await?,
         record: record.unwrap_or_default(),

@@ -62,7 +62,8 @@ impl Similar {
         if indexes.get(index, "built_at").is_none() {
             return Ok(Self::absent("The search index is being built. Reload in a minute."));
         }
-        let text = Vec::from_iter(TEXT.into_iter().filter_map(|column| deal.get(column))).join("\n");
+        let text =
+            Vec::from_iter(TEXT.into_iter().filter_map(|column| deal.get(column))).join("\n");
         // `similar` takes a source key, which a viewer's row lacks.
         let (function, query) = match deal.get("__key") {
             Some(key) => ("similar", key.to_owned()),

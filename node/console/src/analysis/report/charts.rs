@@ -183,7 +183,8 @@ fn by_group(
     let unit = matrix.series[0].column;
     let mut bars = Vec::new();
     for line in matrix.lines.iter().take(most) {
-        let mut group_bars = if is_stacked { stack(&matrix, line) } else { side_by_side(&matrix, line) };
+        let mut group_bars =
+            if is_stacked { stack(&matrix, line) } else { side_by_side(&matrix, line) };
         if group_bars.is_empty() {
             group_bars.push(Bar::default());
         }

@@ -161,7 +161,9 @@ impl Controls {
             }
         }
         for outcome in answers.together(jobs).await {
-            controls.pickers.extend(in_place(outcome)?.0.filter(|picker| !picker.offers.is_empty()));
+            controls
+                .pickers
+                .extend(in_place(outcome)?.0.filter(|picker| !picker.offers.is_empty()));
         }
         for Filter { dimension, values } in &selection.filters {
             for value in values {

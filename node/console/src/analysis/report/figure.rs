@@ -54,8 +54,9 @@ impl Trend {
         let days = all_periods(column, &Vec::from_iter(points.iter().map(|(day, _)| *day)), 1_000)?;
         // A total of no rows is zero, but a ratio has no value.
         let absent = (ask.metrics[0].aggregate == "sum").then_some(0.0);
-        let value =
-            |day: &NaiveDate| points.iter().find(|point| point.0 == *day).map_or(absent, |point| point.1);
+        let value = |day: &NaiveDate| {
+            points.iter().find(|point| point.0 == *day).map_or(absent, |point| point.1)
+        };
         Some(Self {
             grain: Grain::by_name(column)?,
             values: days.iter().map(value).collect(),
@@ -71,7 +72,8 @@ impl Trend {
     /// before its period has ended.
     fn before(&self, answer: &Answer, value: f64, today: NaiveDate) -> Option<(Period, f64)> {
         let period = answer.query.bound.as_ref()?.period(today).ok()?;
-        let at = self.days.iter().rposition(|day| period.is_none_or(|period| *day < period.end()))?;
+        let at =
+            self.days.iter().rposition(|day| period.is_none_or(|period| *day < period.end()))?;
         let is_complete = period == Some(self.period(at)) && self.period(at).end() <= today;
         let earlier = at.checked_sub(1)?;
         let is_comparable = (answer.is_balance || is_complete) && self.values[at] == Some(value);

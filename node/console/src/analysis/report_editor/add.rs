@@ -128,7 +128,8 @@ async fn respond(cx: &Context, params: &Params, saves: bool) -> Result<Response>
         }
     }
     let editable = store::list(cx).await?.into_iter().filter(|report| report.editable);
-    let reports = editable.map(|report| (report.id, report.title)).chain([item("", "A new report")]);
+    let reports =
+        editable.map(|report| (report.id, report.title)).chain([item("", "A new report")]);
     let reports = Vec::from_iter(reports);
     let chosen = if saves { params.get("report").to_owned() } else { reports[0].0.clone() };
     let body = Adding {

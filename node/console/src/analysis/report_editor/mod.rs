@@ -80,7 +80,8 @@ impl Actions<'_> {
 
 async fn list(cx: Context) -> Result<Response> {
     let shelf = |title: &'static str| Shelf { title, entries: Vec::new() };
-    let [mut personal, mut shared, mut packed] = ["Yours", "Shared with you", "Standard"].map(shelf);
+    let [mut personal, mut shared, mut packed] =
+        ["Yours", "Shared with you", "Standard"].map(shelf);
     for stored in store::list(&cx).await? {
         // The report's own page says why it cannot be read.
         let report = Report::parse(&stored.definition).unwrap_or_default();

@@ -93,8 +93,9 @@ impl Incarnation {
     /// Records the incarnation reported in a peer's error.
     pub fn observe_rejection(&self, refusal: &Status) {
         let peer_incarnation = incarnation_in(refusal.metadata());
-        self.latest
-            .send_if_modified(|latest| peer_incarnation > std::mem::replace(latest, peer_incarnation.max(*latest)));
+        self.latest.send_if_modified(|latest| {
+            peer_incarnation > std::mem::replace(latest, peer_incarnation.max(*latest))
+        });
     }
 
     /// Resolves when the cluster has been restored, after which this node must stop. A peer's report

@@ -146,14 +146,15 @@ impl OwnStore {
         let mut poll = Poll::default();
         let mut refusal = None;
         while let Some((address, answer)) = calls.next().await {
-            let FindProbeAnswer { found: has_probe, proven, url, server, inode, created_at } = match answer {
-                Ok(Ok(answer)) => answer.into_inner(),
-                Ok(Err(status)) if status.code() == tonic::Code::Unimplemented => {
-                    poll.agreeing.push(address.clone());
-                    continue;
-                }
-                _ => continue,
-            };
+            let FindProbeAnswer { found: has_probe, proven, url, server, inode, created_at } =
+                match answer {
+                    Ok(Ok(answer)) => answer.into_inner(),
+                    Ok(Err(status)) if status.code() == tonic::Code::Unimplemented => {
+                        poll.agreeing.push(address.clone());
+                        continue;
+                    }
+                    _ => continue,
+                };
             poll.is_disputed |= !has_probe;
             match (has_probe, proven) {
                 (true, true) => return Ok(Poll { is_confirmed: true, ..poll }),

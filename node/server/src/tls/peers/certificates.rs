@@ -44,7 +44,9 @@ pub(crate) fn node_of(cert: &CertificateDer<'_>) -> Result<u64, rustls::Error> {
 pub(crate) fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, String> {
     let parsed: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem).collect();
     match parsed {
-        Ok(certificates) if certificates.is_empty() => Err("contains no PEM certificate".to_owned()),
+        Ok(certificates) if certificates.is_empty() => {
+            Err("contains no PEM certificate".to_owned())
+        }
         Ok(certificates) => Ok(certificates),
         Err(e) => Err(format!("is not valid PEM: {e}")),
     }

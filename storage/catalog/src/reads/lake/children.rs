@@ -15,7 +15,10 @@ use crate::state::view::{Read, View};
 /// Returns all child tables of a tenant.
 pub(crate) fn child_tables(catalog: &impl Read, tenant: TenantId) -> Result<Vec<Table>> {
     let all = catalog.scan::<Tables>(&(tenant, Layer::Silver))?.into_iter();
-    Ok(all.map(|(_, table)| table).filter(|table| table.buckets > 0 && table.parent.is_some()).collect())
+    Ok(all
+        .map(|(_, table)| table)
+        .filter(|table| table.buckets > 0 && table.parent.is_some())
+        .collect())
 }
 
 /// Returns the child tables of a table.

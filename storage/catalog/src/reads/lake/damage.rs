@@ -30,7 +30,8 @@ pub fn publication_of(
     path: &str,
 ) -> Result<Option<Publication>> {
     let directory = path.rsplitn(3, '/').nth(2);
-    let mut all = catalog.scan::<Publications>(&tenant)?.into_iter().map(|(_, publication)| publication);
+    let mut all =
+        catalog.scan::<Publications>(&tenant)?.into_iter().map(|(_, publication)| publication);
     Ok(all.find(|publication| Some(publication.directory.as_str()) == directory))
 }
 

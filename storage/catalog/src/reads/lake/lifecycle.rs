@@ -29,7 +29,9 @@ pub(crate) fn hold_on(catalog: &impl Read, table: &Table, subjects: bool) -> Res
             HoldScope::Subject(_) => subjects,
             HoldScope::Table(layer, name) => {
                 match catalog.get::<Tables>(&(table.tenant_id, *layer, name.clone()))? {
-                    Some(stored) if stored.id == table.id || stored.changes == Some(table.id) => true,
+                    Some(stored) if stored.id == table.id || stored.changes == Some(table.id) => {
+                        true
+                    }
                     Some(stored) if table.layer == Layer::Bronze => {
                         shards_of(catalog, &stored)?.iter().any(|s| s.bronze_table == table.id)
                     }

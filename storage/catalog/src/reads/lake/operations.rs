@@ -20,7 +20,8 @@ pub(crate) fn records_of(
     };
     let is_upload = |c: &Connector| c.kind == source.kind && c.config_json.contains("\"upload:");
     let is_own = |other: Connector| {
-        let is_same = other.key_scope() == source.key_scope() || is_upload(&other) && is_upload(&source);
+        let is_same =
+            other.key_scope() == source.key_scope() || is_upload(&other) && is_upload(&source);
         other.id == source.id || is_same && matches!(other.status, ConnectorStatus::Deleted { .. })
     };
     for shard in shards_of(catalog, table)? {
@@ -126,7 +127,8 @@ impl View<'_> {
     pub fn all_operations(&self, table: TableId) -> impl Iterator<Item = Result<Operation>> + '_ {
         let mut last = Some(u64::MAX);
         std::iter::from_fn(move || {
-            let previous = self.previous::<Operations>(&table, &(table, last.take()?)).transpose()?;
+            let previous =
+                self.previous::<Operations>(&table, &(table, last.take()?)).transpose()?;
             Some(previous.map(|((_, number), operation)| {
                 last = number.checked_sub(1);
                 operation

@@ -105,7 +105,8 @@ pub(crate) fn scope_records(
     let merged = repairs.remove(&table.subject).unwrap_or_default().scopes;
     let repaired = |scope: String| merged.get(&scope).cloned().unwrap_or(scope);
     // The first load into a table goes to the stream with its name, or else to its first one.
-    let first = table.streams.iter().find(|stream| **stream == table.name).or(table.streams.first());
+    let first =
+        table.streams.iter().find(|stream| **stream == table.name).or(table.streams.first());
     for stream in &table.streams {
         let all = feeds(catalog, table.tenant_id, stream)?;
         if Some(stream) != first && all.iter().all(|feed| feed.connector.id != connector.id) {
@@ -139,7 +140,8 @@ impl View<'_> {
     /// Returns the key scope of a shard's records, before any repair of a table.
     pub fn key_scope(&self, shard: &Shard) -> Result<String> {
         let connector = self.get::<Connectors>(&(shard.tenant_id, shard.connector_id))?;
-        let connector_scope = || connector.map_or_else(|| shard.connector_id.to_string(), |c| c.key_scope());
+        let connector_scope =
+            || connector.map_or_else(|| shard.connector_id.to_string(), |c| c.key_scope());
         Ok(shard.key_scope.clone().unwrap_or_else(connector_scope))
     }
 

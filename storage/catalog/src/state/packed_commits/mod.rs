@@ -111,7 +111,9 @@ impl CatalogStore {
             .direct_next(&page_key(key))?
             .filter(|(stored_key, _)| stored_key.starts_with(&page_key(&key[..1])));
         next_page
-            .map(|(stored_key, value)| Ok((stored_key[1..].to_vec(), self.open_page(&stored_key, &value, key)?)))
+            .map(|(stored_key, value)| {
+                Ok((stored_key[1..].to_vec(), self.open_page(&stored_key, &value, key)?))
+            })
             .transpose()
     }
 
@@ -148,7 +150,9 @@ impl CatalogStore {
         for key in removed {
             let Some((last, page)) = self.page_from(key)? else { continue };
             if page.binary_search_by(|(entry_key, _)| entry_key.cmp(key)).is_ok() {
-                left.entry(last).or_insert_with(|| page.to_vec()).retain(|(entry_key, _)| entry_key != key);
+                left.entry(last)
+                    .or_insert_with(|| page.to_vec())
+                    .retain(|(entry_key, _)| entry_key != key);
             }
         }
         for (last, entries) in left {

@@ -78,7 +78,10 @@ impl KeySet {
             chunk.iter().enumerate().fold(0_u64, |word, (at, hash)| word | (bit(hash) << at))
         };
         let match_bits: Vec<u64> = hashes.chunks(64).map(|chunk| pack(chunk).to_le()).collect();
-        Ok(BooleanArray::new(BooleanBuffer::new(match_bits.into(), 0, keys.len()), keys.logical_nulls()))
+        Ok(BooleanArray::new(
+            BooleanBuffer::new(match_bits.into(), 0, keys.len()),
+            keys.logical_nulls(),
+        ))
     }
 
     /// Returns whether it pays to filter a column with this many distinct values.

@@ -49,7 +49,9 @@ impl Integers {
         }
         groups.resize(keys.len(), 0);
         if let Some(mut paged) = self.paged.take()
-            && self.each_row(keys, groups, |integers, key| paged.group(key, &mut integers.keys)).is_some()
+            && self
+                .each_row(keys, groups, |integers, key| paged.group(key, &mut integers.keys))
+                .is_some()
         {
             self.paged = Some(paged);
             return Some(());

@@ -163,7 +163,9 @@ fn widths(values: &ArrayRef) -> DfResult<ArrayRef> {
     };
     let lengths = cast(&lengths(values)?, &DataType::Float64)?;
     Ok(Arc::new(
-        lengths.as_primitive::<Float64Type>().unary::<_, Float64Type>(|n| n.mul_add(element_bytes, VALUE)),
+        lengths
+            .as_primitive::<Float64Type>()
+            .unary::<_, Float64Type>(|n| n.mul_add(element_bytes, VALUE)),
     ))
 }
 

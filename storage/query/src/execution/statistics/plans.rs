@@ -41,7 +41,11 @@ impl Estimator {
         let rows = rows.min(plan.fetch().unwrap_or(usize::MAX) as f64).max(1.0);
         // Windows and aggregates append columns.
         let mut estimate = Estimate::unknown(&plan.schema(), rows);
-        estimate.columns.iter_mut().zip(columns).for_each(|(column, input_column)| *column = input_column);
+        estimate
+            .columns
+            .iter_mut()
+            .zip(columns)
+            .for_each(|(column, input_column)| *column = input_column);
         self.known.insert(address, (Arc::clone(plan), estimate.clone()));
         estimate
     }

@@ -54,7 +54,9 @@ impl Bounds {
                 Statistics::Int32(statistics) => {
                     Some(((*statistics.min_opt()?).into(), (*statistics.max_opt()?).into()))
                 }
-                Statistics::Int64(statistics) => Some((*statistics.min_opt()?, *statistics.max_opt()?)),
+                Statistics::Int64(statistics) => {
+                    Some((*statistics.min_opt()?, *statistics.max_opt()?))
+                }
                 _ => None,
             }
         };

@@ -139,7 +139,8 @@ impl Reader {
         let bytes: u64 = ranges.iter().map(|range| range.end.saturating_sub(range.start)).sum();
         self.metrics.bytes_scanned.add(bytes as usize);
         self.metrics.scan_efficiency_ratio.add_part(bytes as usize);
-        let open_input = self.input.take().or_else(|| Some(self.readers.cached(&self.object)?.input));
+        let open_input =
+            self.input.take().or_else(|| Some(self.readers.cached(&self.object)?.input));
         let input = match open_input {
             Some(input) => input,
             None => self.readers.fetch(&self.object, bytes == self.object.size).await?,

@@ -37,7 +37,8 @@ pub(crate) fn add_protections(
     guarded::visit_guarded(planner, planned, &mut |guarded, read| {
         let protection = &guarded.protection;
         let table = format!("{}.{}", protection.address.0, protection.address.1);
-        for (column, cause) in protection.masked.iter().filter(|(column, _)| read.index_of(column).is_ok())
+        for (column, cause) in
+            protection.masked.iter().filter(|(column, _)| read.index_of(column).is_ok())
         {
             let column =
                 if table == access.table { column.clone() } else { format!("{table}.{column}") };

@@ -237,7 +237,8 @@ impl Deriver {
         pack: Option<&Arc<LoadedPack>>,
         mut uncommitted: BTreeMap<String, Derivation>,
     ) -> Result<Derivation, Error> {
-        let mut derivation = Derivation { is_incomplete: trace.has_search, ..Derivation::default() };
+        let mut derivation =
+            Derivation { is_incomplete: trace.has_search, ..Derivation::default() };
         let mut inputs = BTreeMap::new();
         let mut seeded = BTreeMap::new();
         for table in &trace.tables {

@@ -151,11 +151,12 @@ impl Guarded {
         let Some(policies) = &self.protection.policies else { return sql };
         let terms = |is_restrictive: bool, operator: &str| -> String {
             let of_kind = policies.iter().filter(|(_, p)| p.is_restrictive == is_restrictive);
-            of_kind.map(|(name, policy)| match broken.contains(name) {
-                true => [operator, "false"].concat(),
-                false => [operator, "(", policy.condition.as_str(), ")"].concat(),
-            })
-            .collect()
+            of_kind
+                .map(|(name, policy)| match broken.contains(name) {
+                    true => [operator, "false"].concat(),
+                    false => [operator, "(", policy.condition.as_str(), ")"].concat(),
+                })
+                .collect()
         };
         format!("{sql} WHERE (false{}){}", terms(false, " OR "), terms(true, " AND "))
     }
@@ -299,8 +300,8 @@ impl PartitionStream for Visible {
         let planned = self.planned.clone();
         let guarded = self.clone();
         let rows = async move { planner.run(planned).await }.boxed().try_flatten_stream();
-        let rows =
-            rows.map(move |batch| guarded.with_nulls(&batch.map_err(|e| guarded.without_values(e))?));
+        let rows = rows
+            .map(move |batch| guarded.with_nulls(&batch.map_err(|e| guarded.without_values(e))?));
         Box::pin(RecordBatchStreamAdapter::new(Arc::clone(&self.schema), rows))
     }
 }

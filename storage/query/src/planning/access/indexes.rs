@@ -34,7 +34,9 @@ async fn hidden(scope: &Scope, rights: &Arc<Rights>, index: &SearchIndex) -> Res
         return Ok(Hidden { has_rows: protection.policies.is_some(), columns: protection.masked });
     }
     let table = guarded(scope, rights, layer, name).await?;
-    let table = table.as_ref().and_then(|provider| (provider.as_ref() as &dyn Any).downcast_ref::<Guarded>());
+    let table = table
+        .as_ref()
+        .and_then(|provider| (provider.as_ref() as &dyn Any).downcast_ref::<Guarded>());
     let missing =
         || Error::new(ErrorCode::NotFound, format!("table {layer}.{name} does not exist"));
     let protection = &table.ok_or_else(missing)?.protection;
@@ -127,7 +129,8 @@ fn default_columns(
     }
     // Users cannot add `columns` to a built-in pack.
     let packs = scope.packs()?;
-    let defining_pack = packs.iter().find(|loaded| loaded.pack.search().iter().any(|i| i.name == index.name));
+    let defining_pack =
+        packs.iter().find(|loaded| loaded.pack.search().iter().any(|i| i.name == index.name));
     if defining_pack.is_some_and(|loaded| loaded.is_builtin(scope.options.builtin)) {
         columns.extend(scope.keys.traits(&scope.catalog, scope.tenant, &index.table)?.words);
     }

@@ -131,8 +131,9 @@ pub(super) fn protect(
         is_incomplete |= input.as_ref().is_none_or(|input| input.1.starts_with(QUERY_SEED));
         let Some(input) = input else { continue };
         let read = scope.address(input.0, &input.1)?;
-        let seeded =
-            scope.seeded_table(&read)?.filter(|address| rights.policies(&address.0, &address.1).is_some());
+        let seeded = scope
+            .seeded_table(&read)?
+            .filter(|address| rights.policies(&address.0, &address.1).is_some());
         let (within, table) = seeded.unwrap_or(read);
         if !bypasses
             && rights.security(schema, name).is_none()

@@ -22,7 +22,8 @@ pub(super) fn bare(sql: &str) -> &str {
     while let [first, inner @ .., last] = rest {
         let mut depth = 0;
         let is_balanced = inner.iter().all(|spanned| {
-            depth += i32::from(spanned.token == Token::LParen) - i32::from(spanned.token == Token::RParen);
+            depth += i32::from(spanned.token == Token::LParen)
+                - i32::from(spanned.token == Token::RParen);
             depth >= 0
         });
         if first.token != Token::LParen || last.token != Token::RParen || !is_balanced {

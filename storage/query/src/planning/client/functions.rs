@@ -127,7 +127,9 @@ pub(super) fn session_functions() -> Vec<Function> {
             }
         }),
         one("pg_backend_pid", 0..=0, DataType::Int32, |a, _| {
-            Ok(ScalarValue::Int32(a.scope.session_settings.backend.as_ref().map(|backend| backend.pid)))
+            Ok(ScalarValue::Int32(
+                a.scope.session_settings.backend.as_ref().map(|backend| backend.pid),
+            ))
         }),
         one("getdatabaseencoding", 0..=0, Utf8, |_, _| text("UTF8")),
         one("pg_client_encoding", 0..=0, Utf8, |_, _| text("UTF8")),
@@ -211,7 +213,8 @@ pub(super) fn catalog_functions() -> Vec<Function> {
         }),
         one("obj_description", 1..=2, Utf8, |a, args| {
             let catalog = args.get(1).and_then(as_string);
-            let is_in = |name: &str| catalog.as_ref().is_none_or(|catalog_name| catalog_name == name);
+            let is_in =
+                |name: &str| catalog.as_ref().is_none_or(|catalog_name| catalog_name == name);
             if let Some(r) = a.relation(first(args))?.filter(|_| is_in("pg_class")) {
                 return maybe(r.description(a.scope).map_err(external_error)?);
             }
@@ -250,16 +253,20 @@ pub(super) fn catalog_functions() -> Vec<Function> {
             let Some((table, column)) = table.zip(args.get(1).and_then(as_string)) else {
                 return maybe(None::<String>);
             };
-            let serial = a.known()?.relations.iter().filter_map(Relation::sequence).find(|placed| {
-                placed.table.as_deref() == Some(table) && placed.sequence.column.as_ref() == Some(&column)
-            });
-            maybe(serial.map(|placed| identifiers::qualified(&placed.schema, &placed.sequence.name)))
+            let serial =
+                a.known()?.relations.iter().filter_map(Relation::sequence).find(|placed| {
+                    placed.table.as_deref() == Some(table)
+                        && placed.sequence.column.as_ref() == Some(&column)
+                });
+            maybe(
+                serial.map(|placed| identifiers::qualified(&placed.schema, &placed.sequence.name)),
+            )
         }),
         one("pg_sequence_last_value", 1..=1, Int64, |a, args| {
             match a.relation(first(args))?.and_then(Relation::sequence) {
-                Some(placed) => {
-                    number(sequences::last_value(a.scope, &placed.sequence).map_err(external_error)?)
-                }
+                Some(placed) => number(
+                    sequences::last_value(a.scope, &placed.sequence).map_err(external_error)?,
+                ),
                 None => number(None),
             }
         }),

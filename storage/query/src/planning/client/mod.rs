@@ -90,7 +90,8 @@ pub(super) async fn table(
 
 /// Looks up `pg_catalog` or `information_schema`, ignoring case.
 pub(super) fn schema(scope: &Scope, name: &str) -> Option<Arc<dyn SchemaProvider>> {
-    let name = table::SCHEMAS.into_iter().find(|schema_name| schema_name.eq_ignore_ascii_case(name))?;
+    let name =
+        table::SCHEMAS.into_iter().find(|schema_name| schema_name.eq_ignore_ascii_case(name))?;
     Some(Arc::new(MetaSchema { scope: scope.clone(), name }))
 }
 
@@ -106,7 +107,8 @@ impl SchemaProvider for MetaSchema {
     fn table_names(&self) -> Vec<String> {
         let of_engine =
             information::ENGINE_TABLES.into_iter().filter(|_| self.name == information::NAME);
-        let tables = table::TABLES.iter().filter(|t| t.schema == self.name && t.exists(&self.scope));
+        let tables =
+            table::TABLES.iter().filter(|t| t.schema == self.name && t.exists(&self.scope));
         tables.map(|t| t.name).chain(of_engine).map(str::to_owned).collect()
     }
 

@@ -19,7 +19,8 @@ use crate::relations::views::names::TEMPORARY;
 
 /// Returns the columns that `*` omits, if a name refers to a table of `pg_catalog`.
 pub(crate) fn system_columns(scope: &Scope, name: &[String]) -> Option<Vec<String>> {
-    let system_table = table("pg_catalog", name.last()?).filter(|t| !t.system_columns.is_empty())?;
+    let system_table =
+        table("pg_catalog", name.last()?).filter(|t| !t.system_columns.is_empty())?;
     let is_meant = match name {
         [.., schema, _] => schema == "pg_catalog",
         _ => {
@@ -27,7 +28,8 @@ pub(crate) fn system_columns(scope: &Scope, name: &[String]) -> Option<Vec<Strin
                 && !scope.saved_views().ok()?.all.contains_key(system_table.name)
         }
     };
-    is_meant.then(|| system_table.system_columns.iter().map(|(name, _)| (*name).to_owned()).collect())
+    is_meant
+        .then(|| system_table.system_columns.iter().map(|(name, _)| (*name).to_owned()).collect())
 }
 
 /// Applies the database's alias, the schemas on the search path that are not layers, and

@@ -217,7 +217,8 @@ pub(crate) fn path(scope: &Scope) -> Vec<&str> {
     if !path.is_empty() {
         let views = scope.saved_views().unwrap_or_default();
         path.retain(|name| {
-            builtin_schemas().any(|builtin| builtin.0 == *name) || views.schemas().any(|schema| schema == *name)
+            builtin_schemas().any(|builtin| builtin.0 == *name)
+                || views.schemas().any(|schema| schema == *name)
         });
     }
     for layer in scope.search.iter() {
@@ -271,10 +272,16 @@ fn with_sql_types(view: &Schema, stored: &Schema) -> SchemaRef {
         let stored_field = stored.field_with_name(field.name()).ok();
         let name = stored_field.and_then(|stored_field| stored_field.metadata().get(SqlType::KEY));
         // The definition also has the length of a `varchar`.
-        let name = field.metadata().get(SqlType::KEY).filter(|type_name| type_name.ends_with(')')).or(name);
+        let name = field
+            .metadata()
+            .get(SqlType::KEY)
+            .filter(|type_name| type_name.ends_with(')'))
+            .or(name);
         let mut field = field.as_ref().clone();
         // A build can give a quotient more places than an earlier release recorded in the view.
-        if let Some(stored_field) = stored_field.filter(|stored_field| gains_places(field.data_type(), stored_field.data_type())) {
+        if let Some(stored_field) = stored_field
+            .filter(|stored_field| gains_places(field.data_type(), stored_field.data_type()))
+        {
             field.set_data_type(stored_field.data_type().clone());
         }
         field.metadata_mut().extend(name.map(|name| (SqlType::KEY.to_owned(), name.clone())));
@@ -360,7 +367,12 @@ pub(super) fn relations_including(
         let schema = placed.schema.clone();
         let name = placed.sequence.name.clone();
         if is_granted && only.is_none_or(|only| only == name) {
-            out.push(new(oid_of(&schema, &name), &schema, &name, Source::Sequence(Box::new(placed))));
+            out.push(new(
+                oid_of(&schema, &name),
+                &schema,
+                &name,
+                Source::Sequence(Box::new(placed)),
+            ));
         }
     }
     let mut taken = HashSet::new();

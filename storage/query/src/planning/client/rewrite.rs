@@ -276,7 +276,8 @@ fn array_cast(value: &mut Expr, element: &DataType) -> Option<Expr> {
         }
         DataType::Text => {
             // The elements are OIDs if they were given as names.
-            let (name, args) = as_call(value).filter(|call| OID_TYPES.contains(&call.0.as_str()))?;
+            let (name, args) =
+                as_call(value).filter(|call| OID_TYPES.contains(&call.0.as_str()))?;
             let is_literal = matches!(operands(args)?.as_slice(), [Expr::Cast { expr, .. }] if matches!(**expr, Expr::Value(_)));
             return is_literal.then(|| call(&name, vec![take_expr(value)]));
         }

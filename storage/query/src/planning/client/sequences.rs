@@ -272,7 +272,8 @@ impl ScalarUDFImpl for SequenceFunction {
             };
             args.args.iter().map(value).collect::<DfResult<Vec<_>>>()
         };
-        let is_constant = args.args.iter().all(|argument| matches!(argument, ColumnarValue::Scalar(_)));
+        let is_constant =
+            args.args.iter().all(|argument| matches!(argument, ColumnarValue::Scalar(_)));
         let mut values = Vec::with_capacity(args.number_rows);
         while values.len() < args.number_rows {
             let arguments = row(values.len())?;
@@ -299,7 +300,10 @@ pub(crate) fn sequence_rows(
     let view_state = &scope.views;
     if scope.locate(&scope.search, name)?.is_some() {
         return Ok(None);
-    } else if view_state.is_writing || !view_state.enclosing.is_empty() || scope.overlay.is_in_mart() {
+    } else if view_state.is_writing
+        || !view_state.enclosing.is_empty()
+        || scope.overlay.is_in_mart()
+    {
         return Err(invalid(format!("reading sequence {name} in a stored query is not supported")));
     } else if scope.access.rights.is_some() {
         // No grant covers a sequence, whose position reveals the size of its table.

@@ -124,7 +124,9 @@ pub(super) fn of_column(field: &Field, is_listener: bool) -> (i64, i64) {
     let Some(name) = field.metadata().get(SqlType::KEY).filter(|_| is_listener) else {
         return stored;
     };
-    let Some(oid) = by_name(SqlType::parse(name).map_or(name.as_str(), |sql_type| sql_type.pg_name())) else {
+    let Some(oid) =
+        by_name(SqlType::parse(name).map_or(name.as_str(), |sql_type| sql_type.pg_name()))
+    else {
         return stored;
     };
     let modifier = name.strip_suffix(')').and_then(|name| name.split_once('('));

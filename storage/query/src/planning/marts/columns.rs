@@ -193,7 +193,8 @@ impl Walk {
 
     fn named(&self, column: &Column) -> Origins {
         let mut inputs = self.inputs.iter().rev();
-        let origins = inputs.find_map(|(schema, all)| all.get(schema.maybe_index_of_column(column)?));
+        let origins =
+            inputs.find_map(|(schema, all)| all.get(schema.maybe_index_of_column(column)?));
         origins.cloned().unwrap_or_default()
     }
 
@@ -280,7 +281,11 @@ impl Walk {
                 _ => Origins::new(),
             };
             origins.extend(in_role(direct, role));
-            open.extend(operands(expr)?.into_iter().map(|(operand, operand_role)| (operand, role.max(operand_role))));
+            open.extend(
+                operands(expr)?
+                    .into_iter()
+                    .map(|(operand, operand_role)| (operand, role.max(operand_role))),
+            );
         }
         Ok(origins)
     }

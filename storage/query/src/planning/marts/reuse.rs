@@ -94,7 +94,10 @@ impl Reuse {
         let key = (self.key, state.config_options().optimizer.max_passes);
         if let Some(cached) = self.shapes.optimized.get(&key) {
             count(self.stage);
-            return Ok(Typed { plan: bind(&cached.plan, &self.providers)?, ..Typed::clone(&cached) });
+            return Ok(Typed {
+                plan: bind(&cached.plan, &self.providers)?,
+                ..Typed::clone(&cached)
+            });
         }
         let typed = optimize()?;
         if let Some((plan, bytes)) = self.template(&typed.plan)? {

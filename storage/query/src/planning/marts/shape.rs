@@ -175,10 +175,13 @@ pub(crate) async fn unstored_mart(
         return empty_mart(&template, pack, mart, name).await.map(Some);
     }
     let Some((pack, mart)) = scope.definition(layer, base)? else { return Ok(None) };
-    let current_pack = scope.overlay.pack.as_ref().filter(|loaded| loaded.pack.name() != pack.pack.name());
+    let current_pack =
+        scope.overlay.pack.as_ref().filter(|loaded| loaded.pack.name() != pack.pack.name());
     let definition = current_pack.and_then(|loaded| Some((loaded, loaded.mart(layer, base)?)));
     let definition = definition.or(borrowed.as_ref().map(|((pack, mart), _)| (pack, mart)));
-    if let Some((defining_pack, superseded)) = definition.filter(|(_, superseded)| superseded.sql != mart.sql) {
+    if let Some((defining_pack, superseded)) =
+        definition.filter(|(_, superseded)| superseded.sql != mart.sql)
+    {
         scope.note_definitions();
         return computed(scope, defining_pack, superseded, name).await.map(Some);
     }

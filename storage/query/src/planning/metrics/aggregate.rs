@@ -208,7 +208,9 @@ impl<'a> Grouping<'a> {
                     for name in calls.iter().take(1).flat_map(|call| &call.peers) {
                         peers.push(rows.of(name.as_deref())?);
                     }
-                    peers.retain(|p| p.model.name != model_rows.model.name && p.model.time.is_some());
+                    peers.retain(|p| {
+                        p.model.name != model_rows.model.name && p.model.time.is_some()
+                    });
                     Timeline { planner, selection: self.selection, rows: model_rows, peers }
                         .aggregate(&keys, calls)
                 })?;

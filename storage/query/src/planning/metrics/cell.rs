@@ -112,7 +112,9 @@ async fn contributing(
         let part_condition = rows::condition(part).map(|sql| rows.value(&sql)).transpose()?;
         let in_period = is_timed
             .then(|| time::belongs(intern(&mut timings, timeline.effective(part.timing, &[]))));
-        parts.push(conjunction(part_condition.into_iter().chain(in_period)).unwrap_or_else(|| lit(true)));
+        parts.push(
+            conjunction(part_condition.into_iter().chain(in_period)).unwrap_or_else(|| lit(true)),
+        );
     }
     let plan = match is_timed {
         true => timeline.join(timeline.candidates()?, &[], timings)?,

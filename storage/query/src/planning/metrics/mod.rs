@@ -108,7 +108,11 @@ fn find(plan: &LogicalPlan, matches: fn(&LogicalPlan) -> bool) -> DfResult<Optio
         if first_match.is_none() && matches(node) {
             first_match = Some(node.clone());
         }
-        Ok(if first_match.is_some() { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
+        Ok(if first_match.is_some() {
+            TreeNodeRecursion::Stop
+        } else {
+            TreeNodeRecursion::Continue
+        })
     })?;
     Ok(first_match)
 }

@@ -120,7 +120,11 @@ pub(super) fn conform(mut branches: Vec<Branch>, schema: &DFSchema) -> DfResult<
         if field.metadata().contains_key(TOTAL) {
             column = noted(column, data_type.clone(), notes::NUMERIC);
         }
-        if data_type.is_numeric() { noted(column, data_type.clone(), notes::LISTED) } else { column }
+        if data_type.is_numeric() {
+            noted(column, data_type.clone(), notes::LISTED)
+        } else {
+            column
+        }
     });
     let columns = columns.zip(schema.columns());
     project(plan, columns.map(|(e, name)| e.alias_qualified(name.relation, name.name)).collect())

@@ -232,10 +232,11 @@ pub(super) async fn totals(
     for (at, measure) in measures.into_iter().enumerate() {
         results.push(calls.measure(measure, None)?.alias(format!("result{at}")));
     }
-    let (plan, values) = across::aggregate(planner, &rows, &[], &calls.list, |model_rows, calls| {
-        let functions = calls.into_iter().map(|call| call.function).collect();
-        formula::aggregate(model_rows.plan.clone(), Vec::new(), functions)
-    })?;
+    let (plan, values) =
+        across::aggregate(planner, &rows, &[], &calls.list, |model_rows, calls| {
+            let functions = calls.into_iter().map(|call| call.function).collect();
+            formula::aggregate(model_rows.plan.clone(), Vec::new(), functions)
+        })?;
     project(plan, formula::resolve(&results, &values)?)
 }
 

@@ -380,7 +380,11 @@ fn join_clause(join: &Join, at: usize) -> String {
         on.push(format!("{} = __on{at}_{key}", quote::identifier(model_column)));
     }
     for (name, joined_column) in &join.take {
-        items.push(format!("min(t.{}) AS {}", quote::identifier(joined_column), quote::identifier(name)));
+        items.push(format!(
+            "min(t.{}) AS {}",
+            quote::identifier(joined_column),
+            quote::identifier(name)
+        ));
     }
     format!(
         " LEFT JOIN (SELECT {}, count(*) AS {MATCHES}{at} FROM {} AS t GROUP BY {}) AS {JOIN}{at} ON {}",
@@ -405,7 +409,8 @@ fn check_matches(plan: LogicalPlan, model: &Model) -> DfResult<LogicalPlan> {
         let at: usize = column.relation.as_ref()?.table().strip_prefix(JOIN)?.parse().ok()?;
         let join = model.joins.get(at)?;
         join.take.iter().find(|(name, _)| *name == column.name)?;
-        let keys: Vec<&str> = join.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
+        let keys: Vec<&str> =
+            join.on.iter().map(|(joined_column, _)| joined_column.as_str()).collect();
         let message = format!(
             "a row of model {} matches more than one row of {} on ({}); remove the duplicates, or \
              join on a unique key in {}",

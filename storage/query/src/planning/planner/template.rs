@@ -137,7 +137,8 @@ fn runtime(
 ) -> datafusion::error::Result<Arc<RuntimeEnv>> {
     let o = &resources.options;
     let top = std::num::NonZeroUsize::MIN.saturating_add(2);
-    let tenant_pool = Shared { pool: FairSpillPool::new(o.memory_per_tenant), share: Arc::clone(share) };
+    let tenant_pool =
+        Shared { pool: FairSpillPool::new(o.memory_per_tenant), share: Arc::clone(share) };
     let pool = TrackConsumersPool::new(SortPool::new(tenant_pool, o.memory_per_tenant), top);
     let disk = DiskManagerBuilder::default()
         .with_mode(DiskManagerMode::Directories(vec![o.temp_dir.clone()]))

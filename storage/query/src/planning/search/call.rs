@@ -145,7 +145,8 @@ pub struct Call {
 impl Call {
     pub fn read(function: Function, written: &[FunctionArg]) -> Result<Self, Error> {
         let mut all: [Option<Argument>; 7] = Default::default();
-        let named = |name: &str| NAMES.iter().position(|parameter| parameter.eq_ignore_ascii_case(name));
+        let named =
+            |name: &str| NAMES.iter().position(|parameter| parameter.eq_ignore_ascii_case(name));
         for (position, argument) in written.iter().enumerate() {
             let (at, value) = match argument {
                 FunctionArg::Unnamed(value) => (Some(position), value),

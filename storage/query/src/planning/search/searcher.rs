@@ -189,7 +189,8 @@ impl Searcher {
         if let Query::Vector(vector) = &request.query {
             return Ok(Some(vector.clone()));
         }
-        let passages = like.iter().flat_map(|like| chunks(&like.text, &self.open.definition.chunking));
+        let passages =
+            like.iter().flat_map(|like| chunks(&like.text, &self.open.definition.chunking));
         if let Some(stored) = vectors.mean(passages.map(text_id))? {
             return Ok(Some(stored));
         }

@@ -41,10 +41,14 @@ impl fmt::Debug for SearchTable {
 
 impl SearchTable {
     pub(super) async fn new(planner: &Planner, open: OpenIndex, call: Call) -> Result<Self, Error> {
-        let hit_columns = [(RANK, DataType::Int64), (SCORE, DataType::Float64), (PASSAGE, DataType::Utf8)];
+        let hit_columns =
+            [(RANK, DataType::Int64), (SCORE, DataType::Float64), (PASSAGE, DataType::Utf8)];
         let alike = (call.function == Function::Similar).then_some((ALIKE, DataType::Utf8));
-        let mut fields: Vec<Field> =
-            hit_columns.into_iter().chain(alike).map(|(name, of)| Field::new(name, of, true)).collect();
+        let mut fields: Vec<Field> = hit_columns
+            .into_iter()
+            .chain(alike)
+            .map(|(name, of)| Field::new(name, of, true))
+            .collect();
         let index = &open.definition;
         let (search_planner, hides_rows) =
             for_search(planner, index, call.function == Function::Similar).await?;
@@ -56,7 +60,8 @@ impl SearchTable {
         }
         fields.push(Field::new(KEY, DataType::Utf8, true));
         let reader = search_planner.scope.access.sees_keys.then(|| planner.clone());
-        let searcher = Arc::new(Searcher { planner: search_planner, reader, hides_rows, open, rows });
+        let searcher =
+            Arc::new(Searcher { planner: search_planner, reader, hides_rows, open, rows });
         Ok(Self { searcher, call, schema: Arc::new(Schema::new(fields)) })
     }
 

@@ -31,7 +31,10 @@ pub(crate) struct Holder {
 }
 
 fn privilege(keyword: &str) -> Option<Privilege> {
-    PRIVILEGES.iter().find(|(word, _)| word.eq_ignore_ascii_case(keyword)).map(|(_, privilege)| *privilege)
+    PRIVILEGES
+        .iter()
+        .find(|(word, _)| word.eq_ignore_ascii_case(keyword))
+        .map(|(_, privilege)| *privilege)
 }
 
 impl Holder {
@@ -96,19 +99,20 @@ impl Scope {
             Some(rights) => Arc::clone(&rights.rules),
             None => self.resources.access_rules(self.tenant)?,
         };
-        let (grantee, roles) = if let Some((_, role)) = ROLES.iter().find(|named_role| named_role.0 == name) {
-            (None, vec![*role])
-        } else if rules.groups.contains_key(name) {
-            (Some(Grantee::Group(name.to_owned())), vec![Role::Viewer])
-        } else if let Some(user) = users::named(&self.catalog.view(), self.tenant, name)? {
-            let roles = if user.status == Status::Active { user.roles } else { Vec::new() };
-            (Some(Grantee::User(user.id)), roles)
-        } else if name.starts_with("pg_") {
-            // Clients ask about PostgreSQL's predefined roles, which have no members.
-            (None, Vec::new())
-        } else {
-            return Ok(None);
-        };
+        let (grantee, roles) =
+            if let Some((_, role)) = ROLES.iter().find(|named_role| named_role.0 == name) {
+                (None, vec![*role])
+            } else if rules.groups.contains_key(name) {
+                (Some(Grantee::Group(name.to_owned())), vec![Role::Viewer])
+            } else if let Some(user) = users::named(&self.catalog.view(), self.tenant, name)? {
+                let roles = if user.status == Status::Active { user.roles } else { Vec::new() };
+                (Some(Grantee::User(user.id)), roles)
+            } else if name.starts_with("pg_") {
+                // Clients ask about PostgreSQL's predefined roles, which have no members.
+                (None, Vec::new())
+            } else {
+                return Ok(None);
+            };
         let rights = Arc::new(Rights::of(rules, grantee.as_ref().unwrap_or(&Grantee::Public)));
         Ok(Some(Holder { grantee, roles, rights }))
     }
@@ -167,7 +171,9 @@ impl Scope {
             }
             _ if is_raw(schema, name) => holder.rights.reads_raw(),
             _ => {
-                let has = |address: &Address| holder.rights.on_table(&address.0, &address.1).contains(&wanted);
+                let has = |address: &Address| {
+                    holder.rights.on_table(&address.0, &address.1).contains(&wanted)
+                };
                 has(address) && self.seeded_table(address)?.as_ref().is_none_or(has)
             }
         })

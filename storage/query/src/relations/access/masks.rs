@@ -121,8 +121,9 @@ impl Scope {
                 "{schema}.{name} has the masks of the Silver tables that it reads"
             )));
         };
-        let definition = entity(&pack, name)
-            .and_then(|entity| Some((entity, entity.fields().iter().find(|field| field.name == column)?)));
+        let definition = entity(&pack, name).and_then(|entity| {
+            Some((entity, entity.fields().iter().find(|field| field.name == column)?))
+        });
         let Some((entity, field)) = definition else {
             // A dropped column can still mask its copies.
             let has_mask = rules.masks.iter().any(|mask| mask.is_on(table.id, column, None));
@@ -225,7 +226,8 @@ impl<'a> Masks<'a> {
     /// Returns whether the user may read values whose origin is unknown.
     pub(crate) fn reads_untraced(&self) -> bool {
         self.rights.reads_raw()
-            || self.privileges.contains(&Privilege::Unmask) && self.privileges.contains(&Privilege::BypassRls)
+            || self.privileges.contains(&Privilege::Unmask)
+                && self.privileges.contains(&Privilege::BypassRls)
     }
 
     pub(crate) fn untraced(&self) -> Option<String> {
@@ -285,8 +287,8 @@ impl<'a> Masks<'a> {
         let Some(marks) = self.marks(table)? else { return Ok(self.untraced()) };
         let Some(entity) = entity(&marks.pack, table) else { return Ok(self.untraced()) };
         let privileges = self.privileges | &self.rights.on_table("silver", table);
-        let pii =
-            (!privileges.contains(&Privilege::Unmask)).then(|| format!("PII in silver.{table}.{column}"));
+        let pii = (!privileges.contains(&Privilege::Unmask))
+            .then(|| format!("PII in silver.{table}.{column}"));
         let Some(field) = entity.fields().iter().find(|field| field.name == column) else {
             // The origin of a copy whose column was dropped.
             let source = Path::parse(column).ok();
@@ -300,8 +302,10 @@ impl<'a> Masks<'a> {
             };
             return Ok(pii.filter(|_| path.is_some_and(|path| marks.reads_pii(entity, path))));
         };
-        let mut is_pii =
-            entity.fields().iter().any(|defined| defined.pii && defined.name == field.display_name());
+        let mut is_pii = entity
+            .fields()
+            .iter()
+            .any(|defined| defined.pii && defined.name == field.display_name());
         for mask in marks.stored.iter().filter(|mask| marks.is_on(mask, field.display_name())) {
             if mask.is_raw && !self.rights.reads_raw() {
                 return Ok(self.raw());

@@ -143,7 +143,10 @@ impl Rights {
     }
 
     pub(crate) fn security(&self, schema: &str, name: &str) -> Option<&RowSecurity> {
-        self.rules.row_security.get(&format!("{schema}.{name}")).filter(|security| security.is_enabled)
+        self.rules
+            .row_security
+            .get(&format!("{schema}.{name}"))
+            .filter(|security| security.is_enabled)
     }
 
     /// Returns the policies that limit the user's rows of a table, or `None` if they read all.
@@ -154,9 +157,10 @@ impl Rights {
             policy.condition.eq_ignore_ascii_case("true")
                 && !matches!(policy.binding, Some(PolicyBinding::Failed(_)))
         };
-        let reads_all = policies.iter().all(|(_, policy)| !policy.is_restrictive || is_true(policy))
-            && policies.iter().any(|(_, policy)| !policy.is_restrictive && is_true(policy))
-            || self.on_table(schema, name).contains(&Privilege::BypassRls);
+        let reads_all =
+            policies.iter().all(|(_, policy)| !policy.is_restrictive || is_true(policy))
+                && policies.iter().any(|(_, policy)| !policy.is_restrictive && is_true(policy))
+                || self.on_table(schema, name).contains(&Privilege::BypassRls);
         (!reads_all).then_some(policies)
     }
 }
@@ -221,14 +225,16 @@ impl Access {
 
     /// Enters a metric model. Its key stays readable within the model, because metrics count by it.
     pub(crate) fn enter_model(&mut self, model: &Model) -> Result<(), Error> {
-        let privileges = self.rights.as_ref().map(|rights| rights.on_table(METRICS, model.defined_name()));
+        let privileges =
+            self.rights.as_ref().map(|rights| rights.on_table(METRICS, model.defined_name()));
         self.withheld.clear();
         if TableModelName::parse(&model.name).is_some() {
             return self.require(METRICS, &model.name);
         }
         if privileges.is_some_and(|privileges| privileges.contains(&Privilege::Totals)) {
-            self.withheld
-                .extend(model.key.iter().filter(|column| model.time.as_ref() != Some(*column)).cloned());
+            self.withheld.extend(
+                model.key.iter().filter(|column| model.time.as_ref() != Some(*column)).cloned(),
+            );
         }
         self.enter(METRICS, model.defined_name())
     }
@@ -304,7 +310,11 @@ impl Resources {
     }
 
     /// Returns a user's rights under the current rules.
-    pub(crate) fn renewed(&self, tenant: TenantId, rights: Arc<Rights>) -> Result<Arc<Rights>, Error> {
+    pub(crate) fn renewed(
+        &self,
+        tenant: TenantId,
+        rights: Arc<Rights>,
+    ) -> Result<Arc<Rights>, Error> {
         let rules = self.access_rules(tenant)?;
         let user = rights.grantees.iter().find(|grantee| matches!(grantee, Grantee::User(_)));
         Ok(match user.filter(|_| rules.revision > rights.rules.revision) {

@@ -92,9 +92,11 @@ impl Scope {
         }
         for id in completed.silver_tables() {
             let Some(table) = self.table_with_id(id)? else { continue };
-            let mut table_inputs = Vec::from_iter(inputs.iter().filter(|input| input.table == id).cloned());
+            let mut table_inputs =
+                Vec::from_iter(inputs.iter().filter(|input| input.table == id).cloned());
             if table_inputs.is_empty() {
-                table_inputs = completed.inputs_in(&table, &self.schema_at(&table, build.snapshot)?)?;
+                table_inputs =
+                    completed.inputs_in(&table, &self.schema_at(&table, build.snapshot)?)?;
             }
             let schema = decode_schema(&table.name, &table.schema_ipc)?;
             let mut names = Vec::new();
@@ -117,7 +119,11 @@ impl Scope {
     }
 
     /// Completes a derivation of `table_key` that names its SQL inputs, but not their columns.
-    fn assume_any_column(&self, derivation: &mut Derivation, table_key: Option<&String>) -> Result<(), Error> {
+    fn assume_any_column(
+        &self,
+        derivation: &mut Derivation,
+        table_key: Option<&String>,
+    ) -> Result<(), Error> {
         let views = self.saved_views()?;
         let any_column = |key: &str| (Source::Table(key.to_owned()), ANY_COLUMN.to_owned());
         for source in &derivation.tables {
@@ -136,7 +142,9 @@ impl Scope {
                 Source::Silver(id) => {
                     let table = self.table_with_id(*id)?;
                     let seeded = table.and_then(|table| views.key_of_seed(&table.name));
-                    let Some(key) = seeded.filter(|key| table_key.is_none_or(|table_key| table_key != key)) else {
+                    let Some(key) =
+                        seeded.filter(|key| table_key.is_none_or(|table_key| table_key != key))
+                    else {
                         continue;
                     };
                     for origins in derivation.columns.values_mut() {
@@ -211,13 +219,15 @@ impl Scope {
     ) -> Result<Vec<String>, Error> {
         let views = self.saved_views()?;
         let qualified_name = format!("silver.{}", table.name);
-        let mut names = self
-            .stored_rules()?
-            .policies_where(|of, names| of == qualified_name && names.own.columns.contains_key(column));
+        let mut names = self.stored_rules()?.policies_where(|of, names| {
+            of == qualified_name && names.own.columns.contains_key(column)
+        });
         for (key, view) in views.tables() {
             let Some(build) = self.newest_build(key)? else { continue };
             if build.inputs.iter().any(|input| input.table == table.id)
-                || self.recorded(&build)?.is_some_and(|derivation| derivation.reads(table.id, column))
+                || self
+                    .recorded(&build)?
+                    .is_some_and(|derivation| derivation.reads(table.id, column))
             {
                 let (schema, name) = view.address(key);
                 names.push(format!("table {schema}.{name}"));

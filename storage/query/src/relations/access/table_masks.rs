@@ -21,7 +21,9 @@ impl<'a> TableMasks<'a> {
     /// `privileges` are those of the user on the relation that is read.
     pub(crate) fn new(rights: &'a Rights, privileges: &Privileges) -> Self {
         let mut all = BTreeMap::<_, Vec<_>>::new();
-        for mask in rights.rules.table_masks.iter().filter(|_| !privileges.contains(&Privilege::Unmask)) {
+        for mask in
+            rights.rules.table_masks.iter().filter(|_| !privileges.contains(&Privilege::Unmask))
+        {
             // The mask of a dropped Silver table covers nothing until a table takes its name.
             if mask.schema != "silver"
                 && !rights.on_table(&mask.schema, &mask.table).contains(&Privilege::Unmask)

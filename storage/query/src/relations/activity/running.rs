@@ -296,7 +296,8 @@ impl Activity {
     pub fn cancel_by_key(&self, pid: i32, secret: i32) -> bool {
         let running = self.running.lock();
         let mut all = running.connections.values();
-        let connection = all.find(|connection| (connection.info.pid, connection.secret) == (pid, secret));
+        let connection =
+            all.find(|connection| (connection.info.pid, connection.secret) == (pid, secret));
         connection.inspect(|connection| connection.cancel.send_replace(())).is_some()
     }
 
@@ -305,7 +306,8 @@ impl Activity {
         let signal_connection = |pid: i32| {
             let running = self.running.lock();
             let connection = running.connections.get(&(tenant, pid));
-            let permitted = connection.filter(|connection| user.is_none_or(|user| user == connection.info.user));
+            let permitted = connection
+                .filter(|connection| user.is_none_or(|user| user == connection.info.user));
             permitted.inspect(|connection| connection.cancel.send_replace(())).is_some()
         };
         let all = self.statements(tenant, user);

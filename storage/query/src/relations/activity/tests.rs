@@ -61,7 +61,10 @@ fn a_restart_counts_each_entry_once() {
     std::fs::write(period.file(1).with_extension("counts"), "{").unwrap();
     std::fs::write(period.file(3), "{\"at\":").unwrap();
     let recovered = recover(dir.path()).unwrap()[&tenant].periods.lock()[0].clone();
-    assert_eq!((recovered.id, recovered.counts["query"].accesses, recovered.current), (period.id, 3, None));
+    assert_eq!(
+        (recovered.id, recovered.counts["query"].accesses, recovered.current),
+        (period.id, 3, None)
+    );
 }
 
 #[test]

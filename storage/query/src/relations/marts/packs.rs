@@ -73,13 +73,15 @@ impl LoadedPack {
     /// Returns whether the pack equals a built-in one, apart from the tenant's own files.
     pub fn is_builtin(&self, builtin: BuiltinPacks) -> bool {
         struct IsBuiltin(bool);
-        self.has_builtin_name(builtin) && self.derived(|loaded| IsBuiltin(loaded.equals_any(builtin))).0
+        self.has_builtin_name(builtin)
+            && self.derived(|loaded| IsBuiltin(loaded.equals_any(builtin))).0
     }
 
     /// Returns the hash of the files, apart from the tenant's own.
     pub fn digest(&self) -> String {
         struct Digest(String);
-        let hash = |loaded: &Self| Digest(Pack::hash_of(&Vec::from_iter(loaded.definitions().cloned())));
+        let hash =
+            |loaded: &Self| Digest(Pack::hash_of(&Vec::from_iter(loaded.definitions().cloned())));
         self.derived(hash).0.clone()
     }
 
@@ -197,21 +199,25 @@ impl Scope {
     /// Returns the schema in which the session's own pack defines or borrows a table.
     pub(crate) fn own_layer(&self, name: &str) -> StorageResult<Option<Layer>> {
         let Some(current_pack) = &self.overlay.pack else { return Ok(None) };
-        if current_pack.entity(name).is_some() || self.lenders().any(|pack| pack.entity(name).is_some()) {
+        if current_pack.entity(name).is_some()
+            || self.lenders().any(|pack| pack.entity(name).is_some())
+        {
             return Ok(Some(Layer::Silver));
         }
-        let is_own =
-            current_pack.mart(Layer::Gold, name).is_some() && !self.overlay.is_in(Layer::Gold, name);
+        let is_own = current_pack.mart(Layer::Gold, name).is_some()
+            && !self.overlay.is_in(Layer::Gold, name);
         Ok((is_own || self.borrowed(Layer::Gold, name)?.is_some()).then_some(Layer::Gold))
     }
 
     /// Returns the built-in packs that the session's own pack reads.
     pub(super) fn lenders(&self) -> impl Iterator<Item = Arc<LoadedPack>> + '_ {
-        self.overlay.pack.iter().flat_map(|current_pack| current_pack.pack.reads()).filter_map(|wanted| {
-            let (name, files) =
-                self.options.builtin.iter().find(|(name, _)| *name == wanted.as_str())?;
-            self.keys.builtin(name, files)
-        })
+        self.overlay.pack.iter().flat_map(|current_pack| current_pack.pack.reads()).filter_map(
+            |wanted| {
+                let (name, files) =
+                    self.options.builtin.iter().find(|(name, _)| *name == wanted.as_str())?;
+                self.keys.builtin(name, files)
+            },
+        )
     }
 
     /// Returns the empty Silver table that `reads:` lends, unless the tenant has the real one.
@@ -226,7 +232,9 @@ impl Scope {
                 if base == name { entity.silver_schema() } else { entity.changes_schema() };
             unstored(self.tenant, Layer::Silver, name, &schema).map(Some)
         };
-        if let Some(omitted) = current_pack.pack.omitted().iter().find(|entity| entity.table() == base) {
+        if let Some(omitted) =
+            current_pack.pack.omitted().iter().find(|entity| entity.table() == base)
+        {
             return empty(omitted);
         }
         for lender in std::iter::once(Arc::clone(current_pack)).chain(self.lenders()) {
@@ -266,13 +274,18 @@ impl Scope {
         let base = days::base(layer, name);
         let borrowed = self.borrowed(layer, base)?.map(|(definition, _)| definition);
         let current_pack = self.overlay.pack.as_ref();
-        let local = current_pack.and_then(|pack| Some((Arc::clone(pack), pack.mart(layer, base)?.clone())));
+        let local =
+            current_pack.and_then(|pack| Some((Arc::clone(pack), pack.mart(layer, base)?.clone())));
         let Some((pack, mart)) = local.or(borrowed).or(self.definition(layer, base)?) else {
             return Ok(None);
         };
         let mut hidden: Vec<String> = gold_columns().iter().map(|f| f.name().clone()).collect();
         // A mart cannot return the column, and a materialized view has only those of its query.
-        let in_view = self.overlay.pack.as_ref().is_some_and(|current_pack| current_pack.pack.name() == VIEWS);
+        let in_view = self
+            .overlay
+            .pack
+            .as_ref()
+            .is_some_and(|current_pack| current_pack.pack.name() == VIEWS);
         let omits_date = self.overlay.is_in_mart() && !in_view || pack.pack.name() == VIEWS;
         if omits_date
             && layer == Layer::Gold

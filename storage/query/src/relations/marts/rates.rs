@@ -29,7 +29,12 @@ pub(crate) fn record(tenant: TenantId) -> Result<Table> {
 /// Returns the rates of the session's own pack, or those of all packs for a query or a view.
 pub(crate) fn table(scope: &Scope) -> Result<Relation> {
     let at = scope.overlay.rates_at.or(scope.overlay.known_at);
-    let rates = match scope.overlay.pack.as_ref().filter(|current_pack| current_pack.pack.name() != VIEWS) {
+    let rates = match scope
+        .overlay
+        .pack
+        .as_ref()
+        .filter(|current_pack| current_pack.pack.name() != VIEWS)
+    {
         Some(current_pack) => known(scope, &[supplier(scope, current_pack)?], at)?,
         None => {
             scope.note_definitions();

@@ -152,7 +152,8 @@ impl Marts<'_> {
         let Some(build) = self.newest_build(layer, name)? else { return Ok(true) };
         let Some(subject) = self.all().find(|mart| mart.is(layer, name)) else { return Ok(true) };
         let chain = self.all().filter(|mart| marts.iter().any(|(l, n)| mart.is(*l, n)));
-        let target = subject.freshness.or(chain.map(Mart::freshness_target).min()).unwrap_or_default();
+        let target =
+            subject.freshness.or(chain.map(Mart::freshness_target).min()).unwrap_or_default();
         let now = cluster_us();
         // A lost archive of commits must not fail the query.
         let behind = now - self.behind_since(layer, &build, made_of, now).unwrap_or(build.built_at);
@@ -233,7 +234,8 @@ impl Marts<'_> {
         let mut alerts = Vec::new();
         let mut to = u64::MAX;
         while alerts.len() < SEARCHED_ALERTS {
-            let previous = self.catalog.view().previous::<Alerts>(&self.tenant, &(self.tenant, to))?;
+            let previous =
+                self.catalog.view().previous::<Alerts>(&self.tenant, &(self.tenant, to))?;
             let Some(((_, key), alert)) = previous.filter(|(_, alert)| alert.at > since) else {
                 break;
             };

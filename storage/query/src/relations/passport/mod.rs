@@ -204,7 +204,9 @@ impl Passport {
             return Ok(());
         }
         let mut advice = Vec::new();
-        let texts = Vec::from_iter(violations.into_iter().map(|violation| violation.into_text(&mut advice)));
+        let texts = Vec::from_iter(
+            violations.into_iter().map(|violation| violation.into_text(&mut advice)),
+        );
         Err(Error::new(ErrorCode::Unmet, Message::of(texts.join("; "), &advice)))
     }
 

@@ -145,7 +145,8 @@ impl Inputs {
                 continue;
             }
             let table = view.table(input.table)?;
-            self.passport.stale |= input_of(view, &table)? != *input || view.awaits_rebuild(&table)?;
+            self.passport.stale |=
+                input_of(view, &table)? != *input || view.awaits_rebuild(&table)?;
             if is_new && table.layer == Layer::Silver {
                 // An upstream mart may have been rebuilt from newer rows since it was read.
                 let watermark = match build.snapshot > self.snapshot {

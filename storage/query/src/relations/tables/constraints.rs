@@ -15,7 +15,9 @@ use crate::relations::views::tokens::{is_keyword, name_of, offset, tokenize};
 
 /// Returns an expression's tokens, regardless of how its names are quoted.
 pub(crate) fn canonical(sql: &str) -> Vec<String> {
-    let text = |spanned: TokenWithSpan| name_of(&spanned.token).unwrap_or_else(|| spanned.token.to_string());
+    let text = |spanned: TokenWithSpan| {
+        name_of(&spanned.token).unwrap_or_else(|| spanned.token.to_string())
+    };
     tokenize(sql).unwrap_or_default().into_iter().map(text).collect()
 }
 
@@ -125,7 +127,9 @@ impl TableDefinition {
         self.remarks.remove(name);
         let was_index = self.indexes.remove(name).is_some();
         let Some(dropped) = self.named.remove(name) else { return was_index };
-        if let Some(at) = self.constraints.iter().position(|constraint| *constraint == dropped.constraint) {
+        if let Some(at) =
+            self.constraints.iter().position(|constraint| *constraint == dropped.constraint)
+        {
             self.constraints.remove(at);
         }
         true

@@ -17,7 +17,8 @@ const BLOCK_ROWS: u64 = OFFSETS.end - OFFSETS.start;
 
 /// Returns whether a statement may use the column, which other statements never see.
 pub(crate) fn is_named(sql: &str) -> bool {
-    sql.split(|c: char| !c.is_alphanumeric() && c != '_').any(|word| word.eq_ignore_ascii_case(CTID))
+    sql.split(|c: char| !c.is_alphanumeric() && c != '_')
+        .any(|word| word.eq_ignore_ascii_case(CTID))
 }
 
 /// Returns whether the running statement sees the column in a table.

@@ -62,8 +62,10 @@ pub(crate) fn batch_of(
     all: Vec<ArrayRef>,
     rows: usize,
 ) -> Result<RecordBatch, Error> {
-    let fields =
-        names.iter().zip(&all).map(|(name, column)| Field::new(name, column.data_type().clone(), true));
+    let fields = names
+        .iter()
+        .zip(&all)
+        .map(|(name, column)| Field::new(name, column.data_type().clone(), true));
     batch(Arc::new(Schema::new(fields.collect::<Vec<_>>())), all, rows)
 }
 

@@ -96,7 +96,10 @@ impl Counted {
     }
 
     pub(super) fn of_flushed(&self, file: FileId) -> Option<&RoaringTreemap> {
-        self.flushed.iter().find(|(flushed_file, _)| *flushed_file == file).map(|(_, numbers)| numbers)
+        self.flushed
+            .iter()
+            .find(|(flushed_file, _)| *flushed_file == file)
+            .map(|(_, numbers)| numbers)
     }
 }
 

@@ -110,7 +110,8 @@ impl Lineage {
         let qualified_name = format!("gold.{key}");
         self.reads.remove(&qualified_name);
         let before = self.queries.len();
-        self.queries.retain(|query| !self.context.with_sources(&query.reads).contains(&qualified_name));
+        self.queries
+            .retain(|query| !self.context.with_sources(&query.reads).contains(&qualified_name));
         if self.queries.len() < before {
             self.supply = Supply::Mixed;
         }

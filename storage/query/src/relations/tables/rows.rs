@@ -93,7 +93,8 @@ impl fmt::Debug for Rows {
 /// Returns a digest of each row.
 pub(crate) fn digests(columns: &[ArrayRef]) -> Result<Vec<u128>, Error> {
     let fields = columns.iter().map(|values| SortField::new(values.data_type().clone()));
-    let rows = RowConverter::new(fields.collect()).and_then(|converter| converter.convert_columns(columns));
+    let rows = RowConverter::new(fields.collect())
+        .and_then(|converter| converter.convert_columns(columns));
     Ok(rows.map_err(failed)?.iter().map(|row| xxh3_128(row.as_ref())).collect())
 }
 
@@ -451,7 +452,9 @@ impl Rows {
             self.delete_counted(&numbers.into_iter().collect())?;
         }
         for (Part { file, .. }, deleted) in parts.into_iter().zip(positions) {
-            if let Some((_, deleted_rows)) = self.files.iter_mut().find(|(staged, _)| staged.file.id == file.id) {
+            if let Some((_, deleted_rows)) =
+                self.files.iter_mut().find(|(staged, _)| staged.file.id == file.id)
+            {
                 *deleted_rows |= deleted;
             } else if let Some(base) = self.base.as_mut().filter(|_| !deleted.is_empty()) {
                 match base.deleted.iter_mut().find(|part| part.file.id == file.id) {

@@ -53,9 +53,11 @@ pub(crate) fn hidden_columns(scope: &Scope, view: &SavedTable) -> Vec<Field> {
     let mut all = Vec::from_iter(ctid::is_shown(scope, view).then(ctid_field));
     if let Some(rows) = view.rows().filter(|rows| rows.addressed.is_some()) {
         all.push(Field::new(ADDRESS, DataType::Int64, true));
-        all.extend(rows.layout.schema.fields().iter().filter(|field| has_dates(field)).map(|field| {
-            Field::new(format!("{STORED}{}", field.name()), field.data_type().clone(), true)
-        }));
+        all.extend(rows.layout.schema.fields().iter().filter(|field| has_dates(field)).map(
+            |field| {
+                Field::new(format!("{STORED}{}", field.name()), field.data_type().clone(), true)
+            },
+        ));
     }
     all
 }
@@ -81,7 +83,8 @@ pub(crate) async fn with_ctid(
     }
     let mut fields = plain.schema().fields().to_vec();
     let default = |name: &String| Some((name.clone(), plain.get_column_default(name)?.clone()));
-    let mut defaults: HashMap<_, _> = fields.iter().filter_map(|field| default(field.name())).collect();
+    let mut defaults: HashMap<_, _> =
+        fields.iter().filter_map(|field| default(field.name())).collect();
     defaults.insert(CTID.to_owned(), declared::default_of(&SqlType::Tid));
     fields.push(Arc::new(Field::new(CTID, DataType::Utf8, true)));
     let stored = Arc::clone(table.stored());
@@ -231,9 +234,13 @@ impl Source {
     }
 
     fn numbers(&self, part: &Part) -> Range<u64> {
-        let mut staged = self.changed.iter().flat_map(|rows| &rows.files).map(|(staged_file, _)| staged_file);
+        let mut staged =
+            self.changed.iter().flat_map(|rows| &rows.files).map(|(staged_file, _)| staged_file);
         let staged_file = staged.find(|staged_file| staged_file.file.id == part.file.id);
-        staged_file.map_or_else(|| numbering::of_file(&part.file), |staged_file| staged_file.numbers.clone())
+        staged_file.map_or_else(
+            || numbering::of_file(&part.file),
+            |staged_file| staged_file.numbers.clone(),
+        )
     }
 
     /// Returns the position in a part of the row that has a `ctid`.
@@ -286,7 +293,8 @@ impl Table {
         let mut listed = filters.iter().filter_map(listed_values);
         if let Some((_, values)) = listed.find(|(name, _)| self.shows_ctid && *name == CTID) {
             let numbers = values.iter().filter_map(|value| ctid::number(value.try_as_str()??));
-            let positions_in = |part| numbers.clone().filter_map(|at| source.position(part, at)).collect();
+            let positions_in =
+                |part| numbers.clone().filter_map(|at| source.position(part, at)).collect();
             return Ok(source.parts.iter().map(|part| Some(positions_in(part))).collect());
         }
         let all = source.parts.iter().map(|part| &part.file).collect();
@@ -382,7 +390,8 @@ impl Scan {
         let is_numbered = self.shows_ctid || rows.addressed.is_some();
         let numbers = rows.counted.buffered.iter().take_while(|_| is_numbered);
         let numbers: Vec<_> = numbers.collect();
-        let addresses = Numbering::Listed(numbers.iter().map(|number| number | IN_MEMORY).collect());
+        let addresses =
+            Numbering::Listed(numbers.iter().map(|number| number | IN_MEMORY).collect());
         let batches = stream::iter(rows.buffer.clone()).map(Ok).boxed();
         self.complete(batches, 0..u64::MAX, addresses, Numbering::Listed(numbers))
     }
@@ -433,7 +442,8 @@ impl Scan {
         addresses: Numbering,
         ctids: Numbering,
     ) -> Batches {
-        let is_addressed = self.source.changed.as_ref().is_some_and(|rows| rows.addressed.is_some());
+        let is_addressed =
+            self.source.changed.as_ref().is_some_and(|rows| rows.addressed.is_some());
         let convert = move |rows: Result<RecordBatch, Error>| {
             let rows = rows?;
             let count = if is_addressed || self.shows_ctid { rows.num_rows() } else { 0 };

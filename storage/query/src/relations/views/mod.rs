@@ -80,7 +80,8 @@ impl Scope {
     /// Returns the tenant's views. Like table definitions, they do not depend on the snapshot.
     pub(crate) fn saved_views(&self) -> lakewright_storage::Result<Arc<Views>> {
         // A build expands the views of its own version.
-        if let Some(current_pack) = self.overlay.pack.as_ref().filter(|_| !self.is_in_other_pack()) {
+        if let Some(current_pack) = self.overlay.pack.as_ref().filter(|_| !self.is_in_other_pack())
+        {
             return Ok(Views::of(std::slice::from_ref(current_pack)));
         }
         if let Some(unsaved) = &self.views.unsaved {

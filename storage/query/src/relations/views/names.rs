@@ -52,7 +52,10 @@ pub(crate) fn hashed(prefix: &str, text: &str) -> String {
 impl Scope {
     /// Returns whether the SQL being planned belongs to another pack than that of the views.
     pub(crate) fn is_in_other_pack(&self) -> bool {
-        self.overlay.pack.as_ref().is_some_and(|current_pack| current_pack.pack.name() != PinViews::PACK)
+        self.overlay
+            .pack
+            .as_ref()
+            .is_some_and(|current_pack| current_pack.pack.name() != PinViews::PACK)
     }
 
     /// Returns the first schema that the session's `search_path` lists and that has this relation.
@@ -87,7 +90,8 @@ impl Scope {
             // A temporary table must not change the meaning of saved SQL.
             Some(TEMPORARY)
                 if self.is_in_other_pack()
-                    || reader.is_some_and(|reader| !reader.reads().contains(&format!("gold.{key}"))) =>
+                    || reader
+                        .is_some_and(|reader| !reader.reads().contains(&format!("gold.{key}"))) =>
             {
                 false
             }

@@ -205,7 +205,8 @@ impl Views {
         loop {
             let before = dependents.len();
             for (name, view) in &self.all {
-                let is_found = |r: &str| r.strip_prefix("gold.").is_some_and(|v| dependents.contains(v));
+                let is_found =
+                    |r: &str| r.strip_prefix("gold.").is_some_and(|v| dependents.contains(v));
                 if view.reads().iter().any(|read| matches(read) || is_found(read)) {
                     dependents.insert(name.clone());
                 }

@@ -76,7 +76,9 @@ impl SavedView {
         }
         let items: Vec<_> = self
             .names()
-            .map(|(query_name, name)| format!("{} AS {}", quote::identifier(query_name), quote::identifier(name)))
+            .map(|(query_name, name)| {
+                format!("{} AS {}", quote::identifier(query_name), quote::identifier(name))
+            })
             .collect();
         format!("SELECT {} FROM ({}) AS v", items.join(", "), self.sql)
     }

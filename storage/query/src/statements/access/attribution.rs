@@ -60,7 +60,9 @@ pub(crate) async fn relations_of(scope: &Scope, sql: &str) -> Result<BTreeSet<St
         Err(_) if scope.access.rights.is_some() => {
             let mut named = check::relations_in(&free, sql, scope.search.first().copied()).await?;
             let addresses = change::addresses(&free.scope)?;
-            named.retain(|relation| addresses.iter().any(|(of, name)| *relation == format!("{of}.{name}")));
+            named.retain(|relation| {
+                addresses.iter().any(|(of, name)| *relation == format!("{of}.{name}"))
+            });
             Ok(named)
         }
         Err(e) => Err(e),

@@ -73,8 +73,9 @@ fn check_groups(
     for (table, security) in &new.row_security {
         let stored = old.row_security.get(table);
         for (name, RowPolicy { condition, .. }) in &security.policies {
-            let is_old =
-                stored.is_some_and(|security| security.policies.values().any(|p| p.condition == *condition));
+            let is_old = stored.is_some_and(|security| {
+                security.policies.values().any(|p| p.condition == *condition)
+            });
             for unknown in unknown_roles(condition, &is_known) {
                 let title = policy_title(table, name);
                 let group = unknown.name;
@@ -118,7 +119,8 @@ pub(crate) fn change_access<'a>(
         let stored = caller.scope.stored_rules()?;
         let users = users::all(&catalog.view(), tenant)?;
         let inherited = created.iter().flat_map(|table| {
-            let names = stored.row_security.get(table).into_iter().flat_map(|security| &security.policies);
+            let names =
+                stored.row_security.get(table).into_iter().flat_map(|security| &security.policies);
             names.map(|(name, _)| (table.clone(), name.clone()))
         });
         let mut editor = Editor::new(caller, &stored, users)?;
@@ -231,9 +233,9 @@ impl<'a> Editor<'a> {
                     // Dropping a restrictive policy with its group would show more rows.
                     let group = Grantee::Group(name.clone());
                     let mut tables = self.rules.row_security.iter();
-                    if let Some((table, _)) =
-                        tables.find(|(_, security)| security.policies.values().any(|p| p.to.contains(&group)))
-                    {
+                    if let Some((table, _)) = tables.find(|(_, security)| {
+                        security.policies.values().any(|p| p.to.contains(&group))
+                    }) {
                         return Err(invalid(format!(
                             "a policy of {table} names group {name}; change it first"
                         )));
@@ -396,8 +398,10 @@ impl<'a> Editor<'a> {
         };
         // The privileges that lift masks and policies must be named.
         let mut privileges = if listed.is_empty() { possible } else { listed }.to_vec();
-        privileges.retain(|privilege| !adds || !listed.is_empty() || matches!(privilege, Select | Usage));
-        if privileges.is_empty() || privileges.iter().any(|privilege| !possible.contains(privilege)) {
+        privileges
+            .retain(|privilege| !adds || !listed.is_empty() || matches!(privilege, Select | Usage));
+        if privileges.is_empty() || privileges.iter().any(|privilege| !possible.contains(privilege))
+        {
             return Err(invalid(format!(
                 "the privileges of this kind of object are {}",
                 keywords(possible)
@@ -521,7 +525,8 @@ pub(super) fn void_policies(old: &AccessRules, new: &AccessRules) -> Vec<String>
         let reads_all =
             |to: &Grantee| Rights::of(Arc::clone(&shared), to).policies(schema, relation).is_none();
         for (name, policy) in &security.policies {
-            let earlier = old.row_security.get(table).and_then(|security| security.policies.get(name));
+            let earlier =
+                old.row_security.get(table).and_then(|security| security.policies.get(name));
             let is_new = earlier != Some(policy) && !policy.condition.eq_ignore_ascii_case("true");
             if is_new && policy.to.iter().any(reads_all) {
                 notices.push(format!(

@@ -74,7 +74,8 @@ impl Builder<'_> {
             group.members.clear();
             if declaration.preset != group.preset.is_some() {
                 // The document has the grants on the relations that exist now.
-                let granted = declaration.preset.then(|| presets::available(&self.planner.scope, name));
+                let granted =
+                    declaration.preset.then(|| presets::available(&self.planner.scope, name));
                 group.preset = about("group", name, granted.transpose())?;
             }
         }
@@ -110,7 +111,9 @@ impl Builder<'_> {
         let to = vec![name.to_owned()];
         let grantee = self.editor.grantees(&to)?.pop_first().unwrap_or(Grantee::Public);
         // Two spellings would let one entry keep what the other revokes.
-        if let Some(canonical) = name_of(&grantee, &self.editor.users).filter(|canonical| canonical != name) {
+        if let Some(canonical) =
+            name_of(&grantee, &self.editor.users).filter(|canonical| canonical != name)
+        {
             return Err(invalid(format!("write this grantee as {canonical}")));
         }
         let mut entries: Vec<(Securable, Target, &BTreeSet<Privilege>)> = Vec::new();

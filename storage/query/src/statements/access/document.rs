@@ -169,7 +169,8 @@ pub(crate) fn describe(
     let mut document = AccessDocument::default();
     let mut objects = rules.relations();
     for (name, group) in &rules.groups {
-        let exported = GroupDocument { members: names(&group.members), preset: group.preset.is_some() };
+        let exported =
+            GroupDocument { members: names(&group.members), preset: group.preset.is_some() };
         document.groups.insert(name.clone(), exported);
     }
     for grant in &rules.grants {
@@ -198,7 +199,8 @@ pub(crate) fn describe(
             let using = policy.condition.clone();
             (name.clone(), PolicyDocument { to, restrictive: policy.is_restrictive, using })
         });
-        let exported = SecurityDocument { enabled: security.is_enabled, policies: policies.collect() };
+        let exported =
+            SecurityDocument { enabled: security.is_enabled, policies: policies.collect() };
         if exported.enabled || !exported.policies.is_empty() {
             document.policies.insert(table.clone(), exported);
         }

@@ -48,7 +48,8 @@ struct Limits {
 impl Limits {
     /// Returns the columns that the reader gets here, but not in `other`.
     fn beyond<'a>(&'a self, other: &'a Self) -> BTreeSet<&'a String> {
-        let is_dropped = |column: &String| other.columns.contains(column) && !self.columns.contains(column);
+        let is_dropped =
+            |column: &String| other.columns.contains(column) && !self.columns.contains(column);
         let unmasked = other.masked.keys().filter(|column| !is_dropped(column));
         let all = unmasked.chain(self.columns.difference(&other.columns));
         all.filter(|column| !self.masked.contains_key(*column)).collect()
@@ -275,7 +276,8 @@ impl Comparison {
             Privilege::Load,
         ]);
         duties.retain(|duty| lacking(&basis.held, *duty).is_empty());
-        let mut access = TableAccess { table: format!("{schema}.{name}"), ..TableAccess::default() };
+        let mut access =
+            TableAccess { table: format!("{schema}.{name}"), ..TableAccess::default() };
         let lists_columns = self.sides.len() > 1 && schema != METRICS;
         let mut columns = Vec::new();
         let is_exempt = basis.held.is_superset(&[Privilege::Unmask, Privilege::BypassRls].into());

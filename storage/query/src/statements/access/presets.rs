@@ -139,7 +139,10 @@ pub(super) fn available(scope: &Scope, name: &str) -> Result<BTreeSet<String>, E
     require_preset(name)?;
     let shares = SHARES.iter().filter(|share| share.presets.contains(&name));
     let shared = shares.flat_map(|share| {
-        share.relations.split_whitespace().map(move |relation| format!("{}.{relation}", share.schema))
+        share
+            .relations
+            .split_whitespace()
+            .map(move |relation| format!("{}.{relation}", share.schema))
     });
     Ok(&builtin_relations(scope)? & &shared.collect())
 }
@@ -266,8 +269,9 @@ pub(crate) fn apply_preset<'a>(
             let Share { schema, relations, .. } = share;
             let is_withheld = only_reads && share.privileges == WITH_LOAD;
             let privileges = if is_withheld { IN_FULL } else { share.privileges };
-            let mut new =
-                Vec::from_iter(relations.split_whitespace().map(|relation| format!("{schema}.{relation}")));
+            let mut new = Vec::from_iter(
+                relations.split_whitespace().map(|relation| format!("{schema}.{relation}")),
+            );
             new.retain(|relation| available.contains(relation) && !granted.contains(relation));
             if new.is_empty() {
                 continue;

@@ -117,7 +117,10 @@ pub(crate) fn access_rules(scope: &Scope) -> Result<Vec<String>, Error> {
 pub(crate) fn special_grants(scope: &Scope, rights: &Rights) -> Result<Vec<String>, Error> {
     let grants = rights.rules.grants.iter().filter(|grant| {
         rights.grantees.contains(&grant.to)
-            && grant.privileges.iter().any(|privilege| matches!(privilege, Privilege::Raw | Privilege::Files))
+            && grant
+                .privileges
+                .iter()
+                .any(|privilege| matches!(privilege, Privilege::Raw | Privilege::Files))
     });
     grants.map(|grant| grant_statement(scope, grant)).collect()
 }
@@ -143,7 +146,9 @@ pub(crate) fn table_access(
                 for to in &rights.grantees {
                     let grant = rights.rules.grant(to, &on).filter(|g| !g.privileges.is_empty());
                     if let (Some(grant), Grantee::User(_)) = (grant, to) {
-                        access.user_privileges.extend(grant.privileges.iter().map(|privilege| keywords(&[*privilege])));
+                        access.user_privileges.extend(
+                            grant.privileges.iter().map(|privilege| keywords(&[*privilege])),
+                        );
                     }
                     access
                         .grants
@@ -197,7 +202,8 @@ pub(crate) async fn add_limits(
     let mut stored = BTreeMap::new();
     guarded::visit_guarded(planner, planned, &mut |table, _| {
         let masked = table.protection.masked.keys().filter(|_| !columns.is_empty());
-        let withheld = table.protection.withheld.iter().map(|column| (column, Role::Transformation));
+        let withheld =
+            table.protection.withheld.iter().map(|column| (column, Role::Transformation));
         for (column, role) in withheld.chain(masked.map(|column| (column, Role::Aggregation))) {
             stored.insert((table.name.clone(), column.clone()), role);
         }

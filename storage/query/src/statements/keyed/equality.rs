@@ -103,7 +103,10 @@ fn of_join(join: &Join) -> Vec<Equality> {
 
 /// Returns the equalities from one input of a join to the other.
 pub(super) fn from_side(join: &Join, side: usize) -> Vec<Equality> {
-    of_join(join).into_iter().map(|equality| if side == 0 { equality } else { equality.reversed() }).collect()
+    of_join(join)
+        .into_iter()
+        .map(|equality| if side == 0 { equality } else { equality.reversed() })
+        .collect()
 }
 
 /// Returns the values by which a join matches rows, over its output.

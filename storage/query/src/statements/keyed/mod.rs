@@ -220,7 +220,9 @@ impl KeyedQuery {
         let mut key = Key { exprs: Vec::new(), types: Vec::new() };
         for name in names {
             let output = plan.schema().iter().find(|(_, field)| field.name() == name);
-            let Some((output, stored)) = output.zip(stored.field_with_name(name).ok()) else { continue };
+            let Some((output, stored)) = output.zip(stored.field_with_name(name).ok()) else {
+                continue;
+            };
             let part = Expr::from(output);
             let of = output.1.data_type();
             let stored = stored.data_type();

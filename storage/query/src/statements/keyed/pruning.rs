@@ -76,7 +76,8 @@ impl Hint {
         }
         let of = &self.of;
         let mut hints = Vec::new();
-        let is_stored = |arg: &&Expr| arg.try_as_col().is_some_and(|column| column.name == self.column);
+        let is_stored =
+            |arg: &&Expr| arg.try_as_col().is_some_and(|column| column.name == self.column);
         let Some(column) = args.first().filter(is_stored) else { return Ok(hints) };
         let Some([low, high]) = values.range()? else { return Ok(hints) };
         if self.is_truncated {

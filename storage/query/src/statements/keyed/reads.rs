@@ -128,7 +128,8 @@ impl Reads {
                 Source::Unnested(at) => Some(*at),
                 _ => None,
             }));
-            needed.extend(named.iter().chain(&self.outer).flat_map(|c| meanings(input.schema(), c)));
+            needed
+                .extend(named.iter().chain(&self.outer).flat_map(|c| meanings(input.schema(), c)));
             if let LogicalPlan::Unnest(node) = plan {
                 needed.extend(node.list_type_columns.iter().map(|(at, _)| *at));
             }
@@ -177,7 +178,11 @@ impl Reads {
         };
         let position = self.tables.iter().position(|table| table.name == name);
         let at = position.unwrap_or(self.tables.len());
-        self.tables.extend(position.is_none().then(|| Read { name, provider, used: BTreeSet::new() }));
+        self.tables.extend(position.is_none().then(|| Read {
+            name,
+            provider,
+            used: BTreeSet::new(),
+        }));
         let fields = needed.iter().filter_map(|at| scan.projected_schema.fields().get(*at));
         let filtered = scan.filters.iter().flat_map(Expr::column_refs).map(|c| c.name.clone());
         self.tables[at].used.extend(fields.map(|field| field.name().clone()).chain(filtered));

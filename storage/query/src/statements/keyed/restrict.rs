@@ -330,9 +330,9 @@ impl<'a> Restriction<'a> {
             LogicalPlan::SubqueryAlias(node) => {
                 self.subquery(Arc::make_mut(&mut node.input), outer)
             }
-            LogicalPlan::Subquery(node) => {
-                self.without_probes(|restriction| restriction.correlated(Arc::make_mut(&mut node.subquery), outer))
-            }
+            LogicalPlan::Subquery(node) => self.without_probes(|restriction| {
+                restriction.correlated(Arc::make_mut(&mut node.subquery), outer)
+            }),
             _ => all_rows(plan),
         }
     }

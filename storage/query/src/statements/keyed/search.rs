@@ -108,7 +108,8 @@ impl<'a> Search<'a> {
             check_size(&step_keys)?;
             results.push(step_keys);
         }
-        let all = KeySet::union(&key.key.types, key.result_steps.iter().map(|at| &results[*at]), &[]);
+        let all =
+            KeySet::union(&key.key.types, key.result_steps.iter().map(|at| &results[*at]), &[]);
         let all = all.map_err(failed)?;
         check_size(&all)?;
         Ok(Arc::new(all))
@@ -183,7 +184,8 @@ impl<'a> Search<'a> {
         let (set, has_earlier) = {
             let Some(linked_rows) = linked(&steps[at]) else { return Ok(()) };
             let from = linked_rows.from.iter().map(|at| &results[*at]);
-            let set = KeySet::union(&linked_rows.link.types, from, &linked_rows.required).map_err(failed)?;
+            let set = KeySet::union(&linked_rows.link.types, from, &linked_rows.required)
+                .map_err(failed)?;
             (Arc::new(set), linked_rows.has_earlier)
         };
         if set.count() == 0 {

@@ -34,7 +34,9 @@ const IS_DELETED: &str = "is_deleted";
 pub(super) fn watched_columns(views: &Views, key: &str) -> Vec<String> {
     let mut all = BTreeSet::new();
     for reference in views.references().iter().filter(|reference| reference.parent == key) {
-        if [reference.options.on_delete, reference.options.on_update] != [ReferentialAction::NoAction; 2] {
+        if [reference.options.on_delete, reference.options.on_update]
+            != [ReferentialAction::NoAction; 2]
+        {
             all.extend(reference.referenced.iter().filter_map(|sql| column_named(sql)));
         }
     }
@@ -147,7 +149,12 @@ impl Execution<'_> {
         for _ in 0..MAX_ROUNDS {
             let Some(keys) = self.changed_keys.pop_front() else { break };
             let mut all = Vec::new();
-            for reference in self.views.references().into_iter().filter(|reference| reference.parent == keys.parent) {
+            for reference in self
+                .views
+                .references()
+                .into_iter()
+                .filter(|reference| reference.parent == keys.parent)
+            {
                 all.extend(keys.kinds.iter().map(|kind| match kind {
                     Kind::Delete => (reference.options.on_delete, *kind, reference.clone()),
                     _ => (reference.options.on_update, *kind, reference.clone()),
@@ -186,7 +193,8 @@ impl Execution<'_> {
             pairs.map(|(column, at)| item(column, *at)).collect::<Vec<_>>().join(separator)
         };
         let same = join_columns(" AND ", &|column, at| format!("c.{column} = k.old_{at}"));
-        let differs = join_columns(" OR ", &|_, at| format!("(k.old_{at} IS DISTINCT FROM k.new_{at})"));
+        let differs =
+            join_columns(" OR ", &|_, at| format!("(k.old_{at} IS DISTINCT FROM k.new_{at})"));
         let condition = match kind {
             Kind::Delete => format!("{same} AND k.{IS_DELETED}"),
             _ => format!("{same} AND NOT k.{IS_DELETED} AND ({differs})"),
@@ -245,8 +253,10 @@ impl Execution<'_> {
             if done.insert(key.clone()) {
                 self.truncate(&name, restarts)?;
                 let children = references.iter().filter(|reference| reference.parent == key);
-                pending
-                    .extend(children.map(|reference| ViewName(vec!["gold".into(), reference.child.clone()])));
+                pending.extend(
+                    children
+                        .map(|reference| ViewName(vec!["gold".into(), reference.child.clone()])),
+                );
             }
         }
         Ok(())

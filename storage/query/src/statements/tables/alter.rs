@@ -52,7 +52,8 @@ impl Execution<'_> {
         }
         let typed = self.scratch(format!("SELECT {}", items.join(", ")), false).await?;
         for (column, mut field) in new.iter().zip(self.rows_of("", &typed)?.fields(&typed)?) {
-            let listed = typed.position(&column.name).and_then(|at| typed.columns[at].1.parse().ok());
+            let listed =
+                typed.position(&column.name).and_then(|at| typed.columns[at].1.parse().ok());
             let mut listed = listed.unwrap_or_else(|| field.data_type().clone());
             if !column.declared.contains('(') {
                 listed = widest(&listed);
@@ -129,14 +130,21 @@ impl Execution<'_> {
                 return Ok(());
             }
             Alteration::Add { columns, if_not_exists } => {
-                if let Some(duplicate) = columns.all.iter().find(|added| old.position(&added.name).is_some())
+                if let Some(duplicate) =
+                    columns.all.iter().find(|added| old.position(&added.name).is_some())
                 {
-                    return if *if_not_exists { Ok(()) } else { Err(exists("column", &duplicate.name)) };
+                    return if *if_not_exists {
+                        Ok(())
+                    } else {
+                        Err(exists("column", &duplicate.name))
+                    };
                 }
                 view.definition.imply(&columns.constraints);
                 self.declare(&mut view, &mut fields, &columns.all).boxed().await?;
                 rewrites = columns.all.iter().any(|added| {
-                    added.default.is_some() || added.generation.is_some() || added.name == DAY_COLUMN
+                    added.default.is_some()
+                        || added.generation.is_some()
+                        || added.name == DAY_COLUMN
                 });
             }
             Alteration::Default(column, sql) => {
@@ -156,7 +164,9 @@ impl Execution<'_> {
                 if table.identity_of(column).is_some() {
                     return Err(invalid(format!("column {column} is an identity column")));
                 }
-                table.drop_unnamed(|constraint| constraint.required_column().as_ref() == Some(column));
+                table.drop_unnamed(|constraint| {
+                    constraint.required_column().as_ref() == Some(column)
+                });
                 rewrites = false;
             }
             Alteration::Retype { column, typed, using } => {
@@ -251,7 +261,11 @@ impl Alteration {
                 TableEdit::DropColumn(column.clone(), *if_exists)
             }
             Self::Retype { column, typed, using } => {
-                let of = typed.all.first().map(|typed_column| typed_column.declared.clone()).unwrap_or_default();
+                let of = typed
+                    .all
+                    .first()
+                    .map(|typed_column| typed_column.declared.clone())
+                    .unwrap_or_default();
                 if using.is_some() {
                     return Err(invalid(format!(
                         "USING is not supported, except for {column}::{of}"

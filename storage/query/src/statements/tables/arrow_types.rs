@@ -106,9 +106,10 @@ fn plain(of: &DataType, has_intervals: bool) -> Result<DataType, String> {
         T::Timestamp(unit, Some(_)) => T::Timestamp(*unit, Some("UTC".into())),
         T::Interval(_) if has_intervals => T::Interval(IntervalUnit::MonthDayNano),
         T::Interval(_) => return Err("an interval in this nested type".to_owned()),
-        T::List(element) | T::LargeList(element) | T::ListView(element) | T::LargeListView(element) => {
-            T::List(item(element, has_intervals)?)
-        }
+        T::List(element)
+        | T::LargeList(element)
+        | T::ListView(element)
+        | T::LargeListView(element) => T::List(item(element, has_intervals)?),
         T::FixedSizeList(element, length @ 1..) => T::FixedSizeList(item(element, false)?, *length),
         T::Struct(fields) if !fields.is_empty() => {
             let fields = fields.iter().map(|field| plain_field(field, false));
@@ -184,7 +185,9 @@ pub(super) fn check_precision(values: &ArrayRef) -> Result<(), Error> {
             .map_err(failed),
         _ => {
             let data = values.to_data();
-            data.child_data().iter().try_for_each(|child| check_precision(&make_array(child.clone())))
+            data.child_data()
+                .iter()
+                .try_for_each(|child| check_precision(&make_array(child.clone())))
         }
     }
 }
@@ -223,7 +226,9 @@ pub(super) fn fit(
         (T::Float64, T::Float32) if declared.is_some() => Fitted::Assigned(values),
         // These depend on the session's time zone.
         (T::Date32, T::Timestamp(_, Some(_))) if declared.is_some() => Fitted::Assigned(values),
-        (T::Timestamp(_, sent_zone), T::Timestamp(unit, zone)) if sent_zone.is_some() != zone.is_some() => {
+        (T::Timestamp(_, sent_zone), T::Timestamp(unit, zone))
+            if sent_zone.is_some() != zone.is_some() =>
+        {
             let unit = (*unit).min(TimeUnit::Microsecond);
             Fitted::Assigned(exactly(&values, &T::Timestamp(unit, sent_zone.clone()))?)
         }
@@ -250,7 +255,9 @@ fn elements<'a>(a: &'a DataType, b: &'a DataType) -> (&'a DataType, &'a DataType
 fn is_related(from: &DataType, to: &DataType) -> bool {
     use DataType as T;
     match (from, to) {
-        (T::Timestamp(_, from_zone), T::Timestamp(_, zone)) => from_zone.is_some() == zone.is_some(),
+        (T::Timestamp(_, from_zone), T::Timestamp(_, zone)) => {
+            from_zone.is_some() == zone.is_some()
+        }
         (T::Null, _)
         | (T::Timestamp(_, None), T::Date32)
         | (T::Date32, T::Timestamp(_, None))

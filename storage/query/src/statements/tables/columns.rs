@@ -140,8 +140,10 @@ impl SavedTable {
     /// Returns a query with the table's columns. `source` maps them to those of `from`.
     pub(super) fn select(&self, source: impl Fn(&str) -> Option<String>, from: &str) -> String {
         let items = self.columns.iter().map(|(name, _)| {
-            let value =
-                source(name).map_or_else(|| "NULL".to_owned(), |source_column| quote::identifier(&source_column));
+            let value = source(name).map_or_else(
+                || "NULL".to_owned(),
+                |source_column| quote::identifier(&source_column),
+            );
             format!("{} AS {}", self.assigned(name, &value), quote::identifier(name))
         });
         format!("SELECT {} {from}", items.collect::<Vec<_>>().join(", "))

@@ -141,7 +141,9 @@ pub(super) fn arranged<'a>(
     let mut all = table.column_names();
     all.retain(|name| columns.contains(name) || table.default_of(name).is_some());
     if rows.len() > 1 {
-        all.sort_by_key(|name| columns.iter().position(|column| column == name).unwrap_or(usize::MAX));
+        all.sort_by_key(|name| {
+            columns.iter().position(|column| column == name).unwrap_or(usize::MAX)
+        });
     }
     let complete = |row: &Vec<Value>| -> Vec<Value> {
         let value = |name: &String| match columns.iter().position(|column| column == name) {

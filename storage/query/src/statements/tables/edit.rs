@@ -75,8 +75,8 @@ struct Affected {
 impl Affected {
     fn filter(&self, kept: Vec<bool>) -> Result<Self, Error> {
         let kept = BooleanArray::from(kept);
-        let [table_rows, carried] =
-            [&self.table_rows, &self.carried].map(|rows| filter_record_batch(rows, &kept).map_err(failed));
+        let [table_rows, carried] = [&self.table_rows, &self.carried]
+            .map(|rows| filter_record_batch(rows, &kept).map_err(failed));
         Ok(Self { table_rows: table_rows?, carried: carried? })
     }
 }
@@ -224,7 +224,8 @@ impl<'a> Edit<'a> {
             if let Some(log) = self.key_log.as_mut().filter(|_| step.watched > 0) {
                 let old = rest[step.carried..][..step.watched].to_vec();
                 let carried = batch_of(&numbered(step.watched), old, count)?;
-                let keys = Affected { table_rows: rows.table_rows.clone(), carried }.filter(is_new.clone())?;
+                let keys = Affected { table_rows: rows.table_rows.clone(), carried }
+                    .filter(is_new.clone())?;
                 log.add(step.kind, &keys.carried, &keys.table_rows).boxed().await?;
             }
             self.apply(step.kind, rows.filter(is_new)?).boxed().await?;
@@ -280,7 +281,9 @@ impl<'a> Edit<'a> {
         }
         let table_rows = batch_of(&names, all, rows.num_rows())?;
         let carried = rows.project(&[]);
-        self.apply(Kind::Insert, Affected { table_rows, carried: carried.map_err(failed)? }).boxed().await
+        self.apply(Kind::Insert, Affected { table_rows, carried: carried.map_err(failed)? })
+            .boxed()
+            .await
     }
 
     /// Counts the rows, and stores them unless they are deleted. An insert skips erased people.
@@ -289,7 +292,9 @@ impl<'a> Edit<'a> {
             self.count += rows.table_rows.num_rows() as u64;
         } else {
             self.check_documents(&rows.table_rows)?;
-            if let Some(erased) = self.rows.host.erased(self.planner.scope.tenant, &rows.table_rows)? {
+            if let Some(erased) =
+                self.rows.host.erased(self.planner.scope.tenant, &rows.table_rows)?
+            {
                 if kind == Kind::Update && erased.contains(&true) {
                     return Err(invalid(format!(
                         "an updated row of {} would identify an erased person",
@@ -309,7 +314,8 @@ impl<'a> Edit<'a> {
     /// A cast accepts any text as JSON, which would make later queries fail.
     fn check_documents(&self, rows: &RecordBatch) -> Result<(), Error> {
         for (name, _) in self.table.type_names.iter().filter(|(_, of)| of.starts_with("json")) {
-            let Some(values) = rows.column_by_name(name).filter(|column| column.data_type().is_string())
+            let Some(values) =
+                rows.column_by_name(name).filter(|column| column.data_type().is_string())
             else {
                 continue;
             };
@@ -370,8 +376,8 @@ impl<'a> Edit<'a> {
             });
             let Some(values) = values else { continue };
             let fits = |of: &DataType| {
-                let back =
-                    strict_cast(values, of).and_then(|converted| strict_cast(&converted, values.data_type()));
+                let back = strict_cast(values, of)
+                    .and_then(|converted| strict_cast(&converted, values.data_type()));
                 back.is_ok_and(|back| back.to_data() == values.to_data())
             };
             if fits(stored) {
@@ -481,7 +487,8 @@ fn first_of_keys(
     let mut keys: Vec<Vec<Option<u128>>> = Vec::new();
     for width in widths {
         let (key_columns, rest) = columns.split_at(*width);
-        let non_null = |(row, key): (usize, u128)| key_columns.iter().all(|c| c.is_valid(row)).then_some(key);
+        let non_null =
+            |(row, key): (usize, u128)| key_columns.iter().all(|c| c.is_valid(row)).then_some(key);
         keys.push(digests(key_columns)?.into_iter().enumerate().map(non_null).collect());
         columns = rest;
     }

@@ -281,7 +281,8 @@ impl Execution<'_> {
                 false => return Err(no_schema(name)),
             },
             Write::DropSchema { name, if_exists, cascade } => {
-                let members = self.views.all.iter().filter(|(key, view)| view.address(key).0 == name);
+                let members =
+                    self.views.all.iter().filter(|(key, view)| view.address(key).0 == name);
                 let members: BTreeSet<String> = members.map(|(key, _)| key.clone()).collect();
                 if is_builtin(name) {
                     return Err(read_only(format!("schema {name} is built in")));
@@ -313,10 +314,16 @@ impl Execution<'_> {
     }
 
     pub(super) fn has_schema(&self, name: &str) -> bool {
-        is_builtin(name) || name == "public" || self.views.schemas().any(|existing| existing == name)
+        is_builtin(name)
+            || name == "public"
+            || self.views.schemas().any(|existing| existing == name)
     }
 
-    fn find(&self, written: &ViewName, is_optional: bool) -> Result<Option<ResolvedRelation>, Error> {
+    fn find(
+        &self,
+        written: &ViewName,
+        is_optional: bool,
+    ) -> Result<Option<ResolvedRelation>, Error> {
         let scope = &self.reader.scope;
         let (schema, name) = written.split(&self.reader.scope.slug)?;
         let schema = schema.or(scope.listed_schema_of(name)?);

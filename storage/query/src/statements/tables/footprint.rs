@@ -90,7 +90,8 @@ impl Draft {
     fn predecessor(&self, key: &String, column: &String) -> Option<(&SavedRelation, ColumnName)> {
         let (key, column) = match self.committed_key(key) {
             Some(from) => {
-                let renamed = self.renamed_columns.get(from).and_then(|renames| renames.get(column));
+                let renamed =
+                    self.renamed_columns.get(from).and_then(|renames| renames.get(column));
                 (from, renamed.unwrap_or(column))
             }
             None if self.renamed.values().any(|from| from == key) => return None,

@@ -255,7 +255,8 @@ fn modify(p: &mut Parser<'_>, sql: &Parts<'_>, effect: Effect, keyword: Keyword)
 }
 
 fn add_names(item: &TableWithJoins, names: &mut Vec<String>) {
-    for relation in [&item.relation].into_iter().chain(item.joins.iter().map(|join| &join.relation)) {
+    for relation in [&item.relation].into_iter().chain(item.joins.iter().map(|join| &join.relation))
+    {
         match relation {
             TableFactor::NestedJoin { table_with_joins, alias: None } => {
                 add_names(table_with_joins, names)

@@ -67,7 +67,8 @@ pub(super) fn check_beside_changes(
             None if draft.backups.contains_key(&key) => false,
             None => after.all.keys().any(|key| !before.all.contains_key(key)),
             Some(new) => column.is_some_and(|column| {
-                let has = |columns: &[(String, String)]| columns.iter().any(|listed| listed.0 == *column);
+                let has =
+                    |columns: &[(String, String)]| columns.iter().any(|listed| listed.0 == *column);
                 has(&old.columns) && !has(&new.columns) && old.columns.len() == new.columns.len()
             }),
         };

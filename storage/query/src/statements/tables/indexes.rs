@@ -65,7 +65,8 @@ pub(super) fn rebase(
         (false, true) => Arc::clone(now),
         _ => return Arc::clone(before),
     };
-    let [first, last, committed] = [before, &*edited, &*now].map(|view| with_indexes(view, &newest));
+    let [first, last, committed] =
+        [before, &*edited, &*now].map(|view| with_indexes(view, &newest));
     if !is_same_table(&first, &last) || !is_same_table(&first, &committed) {
         return Arc::clone(before);
     }
@@ -102,8 +103,8 @@ impl Execution<'_> {
         let schema = self.views.all[key].address(key).0;
         let has_name = |(other, view): (&String, &Arc<SavedRelation>)| {
             let Some(table) = view.table_definition() else { return false };
-            let is_index =
-                table.has_index(name) || table.named.get(name).is_some_and(|named| named.is_primary);
+            let is_index = table.has_index(name)
+                || table.named.get(name).is_some_and(|named| named.is_primary);
             other == key && table.has_name(name)
                 || is_index && same_schema(view.address(other).0, schema)
         };
@@ -151,10 +152,16 @@ impl Execution<'_> {
         let (schema, name) = name.split(&scope.slug)?;
         for (key, view) in &self.views.all {
             let Some(table) = view.table_definition() else { continue };
-            if table.has_index(name) || table.named.get(name).is_some_and(|named| named.is_primary) {
+            if table.has_index(name) || table.named.get(name).is_some_and(|named| named.is_primary)
+            {
                 let table_name = view.address(key).1;
-                let resolved = scope.view_named(schema.or(scope.listed_schema_of(table_name)?), table_name)?;
-                keys.extend(resolved.map(|(resolved_key, _)| resolved_key).filter(|resolved_key| resolved_key == key));
+                let resolved =
+                    scope.view_named(schema.or(scope.listed_schema_of(table_name)?), table_name)?;
+                keys.extend(
+                    resolved
+                        .map(|(resolved_key, _)| resolved_key)
+                        .filter(|resolved_key| resolved_key == key),
+                );
             }
         }
         Ok((keys, name))

@@ -110,8 +110,9 @@ impl Execution<'_> {
                 None => find_target(&self.reader.scope, to)?,
                 named => named.clone(),
             };
-            let old =
-                schema.as_deref().map(|schema| self.reader.scope.view_named(Some(schema), &to.table));
+            let old = schema
+                .as_deref()
+                .map(|schema| self.reader.scope.view_named(Some(schema), &to.table));
             let creates = match (old.transpose()?.flatten(), to.existing) {
                 (None, _) => to.create_if_missing,
                 (Some(_), IfExists::Append) => false,

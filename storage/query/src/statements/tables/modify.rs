@@ -183,7 +183,9 @@ impl Execution<'_> {
         let mut parts = self.begin_parts();
         let with = self.run_with(&change.with, &mut parts).boxed().await?;
         let outcome = match &change.main {
-            Main::Table(table_change) => self.change_table(table_change, &with, &mut parts, false).boxed().await?,
+            Main::Table(table_change) => {
+                self.change_table(table_change, &with, &mut parts, false).boxed().await?
+            }
             Main::Query(sql) => Outcome { count: 0, query: Some(compose!("{} {}", with, sql)) },
         };
         self.count = outcome.count;
@@ -221,7 +223,9 @@ impl Execution<'_> {
         let shown = self.shown(change, with, before.with_rows(old.clone())).boxed().await?;
         let earlier = parts.changed.remove(&key);
         let mut edit = match &earlier {
-            Some(changed) => self.edit(&key, changed.table.clone(), self.rows_of(&key, &changed.table)?)?,
+            Some(changed) => {
+                self.edit(&key, changed.table.clone(), self.rows_of(&key, &changed.table)?)?
+            }
             None => self.edit(&key, before.clone(), old.clone())?,
         };
         edit.deleted = earlier.as_ref().map(|changed| changed.deleted.clone()).unwrap_or_default();

@@ -105,7 +105,8 @@ impl WriteStatement {
             "select" | "with" => table::select_into(sql)?.map(Write::CreateTable),
             verb if DEFINITIONS.contains(&verb) => syntax::read(sql, definition)?,
             verb => {
-                let command = MAINTENANCE.into_iter().find(|command| command.eq_ignore_ascii_case(verb));
+                let command =
+                    MAINTENANCE.into_iter().find(|command| command.eq_ignore_ascii_case(verb));
                 command.map(Write::Maintenance)
             }
         };

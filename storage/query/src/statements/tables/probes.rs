@@ -33,7 +33,9 @@ pub(crate) fn probes(scope: &Scope, statement: &WriteStatement) -> Result<Vec<Sq
         match part {
             Main::Table(table_change) => {
                 queries.extend(of_table(scope, table_change, &with)?);
-                queries.extend(returning::described(table_change).map(|sql| compose!("{} {}", &with, sql)));
+                queries.extend(
+                    returning::described(table_change).map(|sql| compose!("{} {}", &with, sql)),
+                );
             }
             Main::Query(sql) if at == definitions.len() => {
                 queries.push(compose!("{} {}", with, sql))

@@ -103,7 +103,10 @@ impl Execution<'_> {
             let id = Uuid::new_v4().simple().to_string();
             let is_primary = matches!(new.rule, Rule::Primary);
             if is_primary
-                && table.named.values().any(|named| named.is_primary && named.constraint != constraint)
+                && table
+                    .named
+                    .values()
+                    .any(|named| named.is_primary && named.constraint != constraint)
             {
                 return Err(exists("the primary key of", key));
             }
@@ -142,8 +145,11 @@ impl Execution<'_> {
         }
         for named in parent.definition.named.values() {
             let Constraint::Unique(parts) = &named.constraint else { continue };
-            let listed =
-                if referenced.is_empty() && named.is_primary { parts.as_slice() } else { referenced };
+            let listed = if referenced.is_empty() && named.is_primary {
+                parts.as_slice()
+            } else {
+                referenced
+            };
             if listed.len() == columns.len() && same_key(parts, listed) {
                 if has_action && parts.iter().any(|sql| column_named(sql).is_none()) {
                     return Err(invalid("a foreign key with an action must reference columns"));
@@ -162,7 +168,9 @@ impl Execution<'_> {
     }
 
     pub(super) fn require_constraint(&self, key: &str, name: &str) -> Result<(), Error> {
-        match self.views.all[key].table_definition().is_some_and(|definition| definition.named.contains_key(name))
+        match self.views.all[key]
+            .table_definition()
+            .is_some_and(|definition| definition.named.contains_key(name))
         {
             true => Ok(()),
             false => {
@@ -237,7 +245,9 @@ async fn verify(
 ) -> Result<(), Error> {
     let Reference { child, columns, parent, referenced, .. } = reference;
     let planner = queries::in_utc(&planner.among(views.clone()).scope)?;
-    let Some((child_table, target)) = views.table(child).zip(views.table(parent)) else { return Ok(()) };
+    let Some((child_table, target)) = views.table(child).zip(views.table(parent)) else {
+        return Ok(());
+    };
     let is_same = |old: &Reference| old.id == reference.id && old.parent == *parent;
     let loses_keys = target.rows().is_some_and(|rows| rows.base.iter().any(|base| base.loses_keys));
     // A foreign key that the transaction has added can rely on uncommitted keys, whose loss leaves

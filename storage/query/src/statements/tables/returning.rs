@@ -112,10 +112,11 @@ pub(super) async fn collect(
 /// Gives a result the types of its description. Numbers keep their scale, which a statement can
 /// have increased.
 pub(super) fn as_described(result: &Returned, described: &Schema) -> Result<Returned, Error> {
-    let fields = result.schema.fields().iter().zip(described.fields()).map(|(actual, described)| {
-        let keeps_scale = actual.data_type().is_decimal() && described.data_type().is_decimal();
-        Arc::clone(if keeps_scale { actual } else { described })
-    });
+    let fields =
+        result.schema.fields().iter().zip(described.fields()).map(|(actual, described)| {
+            let keeps_scale = actual.data_type().is_decimal() && described.data_type().is_decimal();
+            Arc::clone(if keeps_scale { actual } else { described })
+        });
     let schema = Arc::new(Schema::new(fields.collect::<Vec<_>>()));
     let batches = result.batches.iter().map(|rows| conform_in_order(rows, &schema));
     Ok(Returned { batches: batches.collect::<Result<_, _>>()?, schema })
@@ -153,7 +154,11 @@ pub(crate) struct Holder<'a> {
 impl Holder<'_> {
     /// Adds rows of the changed table. After the values of the other relations, `carried` can have
     /// numbers that order the rows.
-    pub async fn add(&mut self, table_rows: &RecordBatch, carried: &[ArrayRef]) -> Result<(), Error> {
+    pub async fn add(
+        &mut self,
+        table_rows: &RecordBatch,
+        carried: &[ArrayRef],
+    ) -> Result<(), Error> {
         let count = table_rows.num_rows();
         let mut carried = carried.iter().cloned();
         let mut all = Vec::new();
@@ -208,7 +213,8 @@ pub(super) fn query(
     names: &[String],
     is_ordered: bool,
 ) -> Fragment {
-    let first = shown.first().map(|relation| format!("{}.{ADDRESS}", relation.alias)).unwrap_or_default();
+    let first =
+        shown.first().map(|relation| format!("{}.{ADDRESS}", relation.alias)).unwrap_or_default();
     let items =
         shown.iter().zip(names).enumerate().map(|(at, (Shown { alias, .. }, name))| match at {
             0 => format!("{name} AS {alias}"),

@@ -148,7 +148,12 @@ impl Steps<'_> {
     }
 
     /// Inserts a row for each row of `from` that passes `filter`.
-    fn add(&self, assignments: &Assignments, from: &Fragment, filter: Fragment) -> Result<Step, Error> {
+    fn add(
+        &self,
+        assignments: &Assignments,
+        from: &Fragment,
+        filter: Fragment,
+    ) -> Result<Step, Error> {
         let targets = self.table.targets(&assignments.columns, assignments.values.len())?;
         let mut columns = Vec::new();
         let mut values = Vec::new();
@@ -214,7 +219,9 @@ impl Steps<'_> {
                 Effect::Nothing => continue,
                 Effect::Delete => self.replace(None, &qualifier, &from, &[])?,
                 Effect::Update(set) => self.replace(Some(set), &qualifier, &from, &[])?,
-                Effect::Insert(assignments) => self.add(assignments, &from, absent(Fragment::from(&target)))?,
+                Effect::Insert(assignments) => {
+                    self.add(assignments, &from, absent(Fragment::from(&target)))?
+                }
             };
             steps.push(Step { is_strict: true, ..step });
         }
@@ -233,16 +240,18 @@ impl Steps<'_> {
         // The expressions of a key name no table, so each side computes them on its own.
         let keyed = |table: &str, key: &[String]| {
             let mut items = columns.clone();
-            items
-                .extend(Some(quote::identifier(self.address)).filter(|address| !columns.contains(address)));
+            items.extend(
+                Some(quote::identifier(self.address)).filter(|address| !columns.contains(address)),
+            );
             items.extend(
                 key.iter().enumerate().map(|(at, sql)| format!("{sql} AS lakewright_key_{at}")),
             );
             format!("(SELECT {} FROM {table})", items.join(", "))
         };
         let matched = |qualifier: &str, first: usize, width: usize| {
-            let pairs = (first..first + width)
-                .map(|at| format!("{qualifier}.lakewright_key_{at} = excluded.lakewright_key_{at}"));
+            let pairs = (first..first + width).map(|at| {
+                format!("{qualifier}.lakewright_key_{at} = excluded.lakewright_key_{at}")
+            });
             pairs.collect::<Vec<_>>().join(" AND ")
         };
         let parts = keys.concat();
@@ -278,7 +287,10 @@ impl Steps<'_> {
             let on = matched(&qualifier, 0, keys.first().map_or(0, Vec::len));
             let join = format!("{old} AS {qualifier} JOIN {new} AS excluded ON {on}");
             let from = compose!("{} WHERE ({})", join, condition);
-            steps.push(Step { is_strict: true, ..self.replace(Some(set), &qualifier, &from, &carried)? });
+            steps.push(Step {
+                is_strict: true,
+                ..self.replace(Some(set), &qualifier, &from, &carried)?
+            });
         }
         Ok(steps)
     }

@@ -148,8 +148,12 @@ pub(super) async fn store_table(
         Some(_) => 0,
         None => numbering::first_unused(&planner.scope, key)?,
     };
-    let staged =
-        |part: &Part| rows.files.iter().map(|entry| &entry.0).find(|staged_file| staged_file.file.id == part.file.id);
+    let staged = |part: &Part| {
+        rows.files
+            .iter()
+            .map(|entry| &entry.0)
+            .find(|staged_file| staged_file.file.id == part.file.id)
+    };
     let (fitting, mut copied): (Vec<Part>, Vec<Part>) =
         parts.into_iter().partition(|part| match staged(part) {
             Some(staged_file) => {
@@ -165,7 +169,8 @@ pub(super) async fn store_table(
     copied.extend(merged);
     copied.retain(|part| part.rows() > 0);
     copied.sort_by_key(|part| (staged(part).is_some(), numbering::of_file(&part.file).start));
-    let mut files: Vec<DataFile> = kept.iter().filter_map(staged).map(|staged_file| staged_file.keep()).collect();
+    let mut files: Vec<DataFile> =
+        kept.iter().filter_map(staged).map(|staged_file| staged_file.keep()).collect();
     // Readers find a build by its files, so it needs one even without rows. The same holds for the
     // highest `ctid`, above which the next file starts.
     let last = numbering::end(kept.iter().map(|part| &part.file));
@@ -285,7 +290,11 @@ async fn copy(
 }
 
 /// Omits the table itself, and all dropped inputs but one, which erasures need to see.
-fn lasting_inputs(scope: &Scope, all: &[GoldInput], target: TableId) -> Result<Vec<GoldInput>, Error> {
+fn lasting_inputs(
+    scope: &Scope,
+    all: &[GoldInput],
+    target: TableId,
+) -> Result<Vec<GoldInput>, Error> {
     let view = scope.catalog.view();
     let mut kept = Vec::new();
     let mut dropped = None;

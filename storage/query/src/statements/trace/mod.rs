@@ -3,8 +3,8 @@
 //! A **step** leads from some output rows of a plan node to the input rows that produced them. The
 //! **amounts** are the columns from which the traced value is computed. They rank the rows.
 
-mod entered;
 pub(crate) mod collected;
+mod entered;
 pub(crate) mod largest;
 pub(crate) mod sources;
 mod step;
@@ -33,8 +33,8 @@ use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
 use crate::planning::search::table::SearchTable;
 use crate::relations::marts::{self, days, stored_table};
-use entered::{Entered, Entrance};
 use collected::{Collected, TracedRows, is_silver_rows};
+use entered::{Entered, Entrance};
 use largest::Largest;
 use step::{Rows, Search, Step, split, steps};
 
@@ -288,7 +288,8 @@ impl Trace {
         let (origins, _) = origins_of(input).map_err(|e| query_error(&e))?;
         by.retain(|at| {
             let mut column_origins = origins.get(search.columns[*at]).into_iter().flatten();
-            column_origins.any(|origin| origin.role <= Role::Aggregation && is_amount(&origin.column))
+            column_origins
+                .any(|origin| origin.role <= Role::Aggregation && is_amount(&origin.column))
         });
         Ok(by)
     }

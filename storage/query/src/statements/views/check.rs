@@ -273,7 +273,10 @@ pub(super) async fn output_names(
         let fields = plan.schema().fields();
         let names = fields.iter().enumerate().map(|(at, field)| {
             let query_name = shown_name(field.name());
-            (query_name.to_owned(), written.name_at(at, fields.len()).unwrap_or(query_name).to_owned())
+            (
+                query_name.to_owned(),
+                written.name_at(at, fields.len()).unwrap_or(query_name).to_owned(),
+            )
         });
         Ok(names.collect())
     };

@@ -72,7 +72,9 @@ impl DeclaredView {
 
     /// Returns the key under which the view is stored.
     pub fn key(&self) -> String {
-        self.schema.as_ref().map_or_else(|| self.name.clone(), |schema| key(Some(schema), &self.name))
+        self.schema
+            .as_ref()
+            .map_or_else(|| self.name.clone(), |schema| key(Some(schema), &self.name))
     }
 
     /// Removes what surrounds the query, such as a final semicolon, as `CREATE VIEW` does.
@@ -291,14 +293,21 @@ async fn define(
 ) -> Result<(), Error> {
     let query_columns = &declared.query_columns;
     let listed = declared.columns.as_slice();
-    edit::define(planner, views, (key, view), if query_columns.is_empty() { listed } else { &[] }, by)
-        .await?;
+    edit::define(
+        planner,
+        views,
+        (key, view),
+        if query_columns.is_empty() { listed } else { &[] },
+        by,
+    )
+    .await?;
     let Some(mut view) = views.view(key).cloned() else { return Ok(()) };
     if !query_columns.is_empty() {
         let names = listed.iter().chain(query_columns.iter().skip(listed.len())).cloned().collect();
         view = edit::with_columns(view, query_columns.clone(), names)?;
     }
-    let is_missing = |column: &&String| view.columns.iter().all(|(query_name, _)| query_name != *column);
+    let is_missing =
+        |column: &&String| view.columns.iter().all(|(query_name, _)| query_name != *column);
     if let Some(column) = view.comments.keys().find(is_missing) {
         return Err(invalid(format!("it has a comment on column {column}, which does not exist")));
     }

@@ -34,7 +34,9 @@ impl Views {
                         definition.revisions.push(revision.clone());
                         definition.queries.push(query.as_ref().unwrap_or(revision).clone());
                     }
-                    SavedRelation::View(view) => definition.queries.push(Exposure::digest(&view.sql)),
+                    SavedRelation::View(view) => {
+                        definition.queries.push(Exposure::digest(&view.sql))
+                    }
                 }
             }
             let (schema, name) = view.address(key);

@@ -393,7 +393,8 @@ impl Quantized {
                 count += usize::from(differ <= limit);
             }
             for (at, differ) in &mut left[..count] {
-                for (stored, other) in self.others[*at as usize * others.len()..].iter().zip(others) {
+                for (stored, other) in self.others[*at as usize * others.len()..].iter().zip(others)
+                {
                     *differ += hamming_distance(stored, other);
                 }
             }

@@ -135,7 +135,8 @@ pub(super) fn bound_infinities(expr: &mut Expr, schema: &DFSchema) -> bool {
         Expr::Between(e) => vec![e.expr.as_mut(), e.low.as_mut(), e.high.as_mut()],
         _ => return false,
     };
-    let has_time = operands.iter().any(|e| e.get_type(schema).is_ok_and(|data_type| is_time(&data_type)));
+    let has_time =
+        operands.iter().any(|e| e.get_type(schema).is_ok_and(|data_type| is_time(&data_type)));
     has_time && operands.into_iter().map(bound_infinity).fold(false, |a, b| a | b)
 }
 

@@ -48,7 +48,9 @@ impl Segments {
             self.levels = vec![columns.to_vec()];
             self.last = None;
         }
-        if let Some((_, value)) = self.last.as_ref().filter(|(cached_parts, _)| *cached_parts == parts) {
+        if let Some((_, value)) =
+            self.last.as_ref().filter(|(cached_parts, _)| *cached_parts == parts)
+        {
             return Ok(value.clone());
         }
         let mut total = self.aggregate.create_accumulator()?;

@@ -215,8 +215,10 @@ fn parse_times(texts: &ArrayRef, to: &DataType, ignores_zone: bool) -> DfResult<
         let Some(text) = strings.at(row) else { return Ok(None) };
         let arrow_value = arrow_values.is_valid(row).then(|| arrow_values.value(row));
         let has_zone = || !text.bytes().skip(11).all(|b| b.is_ascii_digit() || b":.Z".contains(&b));
-        let value =
-            arrow_value.filter(|_| !(ignores_zone && has_zone())).or_else(|| read(text)).or(arrow_value);
+        let value = arrow_value
+            .filter(|_| !(ignores_zone && has_zone()))
+            .or_else(|| read(text))
+            .or(arrow_value);
         if value.is_none() {
             checked(&texts.slice(row, 1), to)?;
             return Err(timestamp_out_of_range());

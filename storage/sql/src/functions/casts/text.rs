@@ -82,7 +82,9 @@ pub(crate) fn join_items(
     let items = RowStrings::new(&items);
     build(lists.len(), &mut |row| {
         let elements = (offset(row)..offset(row + 1)).map(|at| finish(items.at(at - offset(0))));
-        Ok(lists.is_valid(row).then(|| format!("{open}{}{close}", Vec::from_iter(elements).join(","))))
+        Ok(lists
+            .is_valid(row)
+            .then(|| format!("{open}{}{close}", Vec::from_iter(elements).join(","))))
     })
 }
 
@@ -96,7 +98,10 @@ pub(crate) fn join_fields(
     let fields = rows.as_struct().columns().iter().enumerate().map(|(at, field)| format(at, field));
     let fields = fields.collect::<DfResult<Vec<_>>>()?;
     build(rows.len(), &mut |row| {
-        let members = fields.iter().enumerate().map(|(at, f)| finish(at, RowStrings::new(f).at(row)));
-        Ok(rows.is_valid(row).then(|| format!("{open}{}{close}", Vec::from_iter(members).join(","))))
+        let members =
+            fields.iter().enumerate().map(|(at, f)| finish(at, RowStrings::new(f).at(row)));
+        Ok(rows
+            .is_valid(row)
+            .then(|| format!("{open}{}{close}", Vec::from_iter(members).join(","))))
     })
 }

@@ -63,7 +63,8 @@ fn work(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
 
 /// Removes a prefix, ignoring case. Returns whether it was present.
 fn skip(rest: &mut &str, prefix: &str) -> bool {
-    let has_prefix = rest.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix));
+    let has_prefix =
+        rest.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix));
     *rest = &rest[if has_prefix { prefix.len() } else { 0 }..];
     has_prefix
 }

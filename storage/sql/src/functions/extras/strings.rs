@@ -211,7 +211,9 @@ fn substitute(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<String>> {
             match rest.next_if(|c| next == '\\' && matches!(c, '1'..='9' | '&' | '\\')) {
                 None | Some('\\') => out.push(next),
                 Some(group) => out.extend(
-                    captures.get(group.to_digit(10).unwrap_or(0) as usize).map(|capture| capture.as_str()),
+                    captures
+                        .get(group.to_digit(10).unwrap_or(0) as usize)
+                        .map(|capture| capture.as_str()),
                 ),
             }
             check_size(out.len())?;

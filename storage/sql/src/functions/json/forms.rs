@@ -107,7 +107,9 @@ fn rewrite_call(name: &str, function: &mut Function) -> Option<(Expr, bool)> {
         ("json_agg", 1) => call("json_from_items", vec![renamed(function, "array_agg")]),
         ("json_object_agg", 2) => {
             let mut pair = call("struct", Vec::new());
-            if let Expr::Function(Function { args: FunctionArguments::List(pair_list), .. }) = &mut pair {
+            if let Expr::Function(Function { args: FunctionArguments::List(pair_list), .. }) =
+                &mut pair
+            {
                 pair_list.args.append(&mut list.args);
             }
             list.args.push(FunctionArg::Unnamed(FunctionArgExpr::Expr(pair)));

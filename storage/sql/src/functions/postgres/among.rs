@@ -31,13 +31,20 @@ pub(super) fn is_among() -> ScalarUDF {
 }
 
 fn coerce(types: &[DataType]) -> DfResult<Vec<DataType>> {
-    let [value, DataType::List(element) | DataType::LargeList(element) | DataType::FixedSizeList(element, _)] =
-        types
+    let [
+        value,
+        DataType::List(element)
+        | DataType::LargeList(element)
+        | DataType::FixedSizeList(element, _),
+    ] = types
     else {
         return plan_err!("ANY requires an array or a subquery");
     };
     let Some(common) = comparison_coercion(value, element.data_type()) else {
-        return plan_err!("cannot compare {value} with array elements of type {}", element.data_type());
+        return plan_err!(
+            "cannot compare {value} with array elements of type {}",
+            element.data_type()
+        );
     };
     Ok(vec![common.clone(), DataType::new_list(common, true)])
 }

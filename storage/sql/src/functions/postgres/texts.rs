@@ -138,17 +138,18 @@ impl ScalarUDFImpl for Text {
 pub fn format_array(values: &ArrayRef) -> DfResult<ArrayRef> {
     let mut out = StringBuilder::with_capacity(values.len(), values.len() * 16);
     // Formats each non-null row.
-    let mut write_rows = |write: &dyn Fn(&mut StringBuilder, usize) -> DfResult<()>| -> DfResult<()> {
-        for row in 0..values.len() {
-            if values.is_null(row) {
-                out.append_null();
-            } else {
-                write(&mut out, row)?;
-                out.append_value("");
+    let mut write_rows =
+        |write: &dyn Fn(&mut StringBuilder, usize) -> DfResult<()>| -> DfResult<()> {
+            for row in 0..values.len() {
+                if values.is_null(row) {
+                    out.append_null();
+                } else {
+                    write(&mut out, row)?;
+                    out.append_value("");
+                }
             }
-        }
-        Ok(())
-    };
+            Ok(())
+        };
     match values.data_type() {
         DataType::Float64 => {
             let values = values.as_primitive::<Float64Type>();

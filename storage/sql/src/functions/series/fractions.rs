@@ -20,7 +20,8 @@ const MAX_VALUES: usize = 1_000_000;
 
 /// Returns the type of a series that has a fractional argument.
 pub(super) fn common_type(types: &[DataType]) -> Option<DataType> {
-    let has_fraction = types.iter().any(|data_type| data_type.is_decimal() || data_type.is_floating());
+    let has_fraction =
+        types.iter().any(|data_type| data_type.is_decimal() || data_type.is_floating());
     (has_fraction && matches!(types.len(), 2 | 3)).then_some(DataType::Decimal128(38, SCALE))
 }
 

@@ -165,8 +165,10 @@ impl ScalarUDFImpl for Series {
         match coerce_args(types) {
             Ok(Some(coerced)) => Ok(coerced),
             Ok(None) => {
-                let fields: Vec<_> =
-                    types.iter().map(|data_type| Arc::new(Field::new("", data_type.clone(), true))).collect();
+                let fields: Vec<_> = types
+                    .iter()
+                    .map(|data_type| Arc::new(Field::new("", data_type.clone(), true)))
+                    .collect();
                 let coerced = datafusion::logical_expr::type_coercion::functions::fields_with_udf(
                     &fields,
                     self.inner.as_ref(),
@@ -310,11 +312,16 @@ impl TableFunctionImpl for SeriesTable {
         let typed = |value: &ScalarValue, to: &DataType| {
             ScalarValue::try_from_array(&convert(&value.to_array()?, to)?, 0)
         };
-        let number = |value: &ScalarValue| match typed(value, &time_type)?.cast_to(&DataType::Int64)? {
-            ScalarValue::Int64(at) => Ok::<_, DataFusionError>(at),
-            _ => Ok(None),
-        };
-        let steps = match (number(&arguments[0])?, number(&arguments[1])?, typed(&arguments[2], &INTERVAL)?) {
+        let number =
+            |value: &ScalarValue| match typed(value, &time_type)?.cast_to(&DataType::Int64)? {
+                ScalarValue::Int64(at) => Ok::<_, DataFusionError>(at),
+                _ => Ok(None),
+            };
+        let steps = match (
+            number(&arguments[0])?,
+            number(&arguments[1])?,
+            typed(&arguments[2], &INTERVAL)?,
+        ) {
             (Some(begin), Some(end), ScalarValue::IntervalMonthDayNano(Some(step))) => {
                 Some(Steps::new(begin, end, step, self.has_end, Zone::of(&time_type)?)?)
             }

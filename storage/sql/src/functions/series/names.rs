@@ -79,7 +79,9 @@ impl Series {
         let name = normalize_ident(&series_alias.name);
         let is_needed = renames && self.used.contains(&name) || is_key(&name);
         if is_needed && series_alias.columns.is_empty() {
-            series_alias.columns.push(TableAliasColumnDef { name: series_alias.name.clone(), data_type: None });
+            series_alias
+                .columns
+                .push(TableAliasColumnDef { name: series_alias.name.clone(), data_type: None });
             *alias = Some(series_alias);
         }
     }

@@ -121,7 +121,8 @@ struct Sums {
 impl Sums {
     fn add(&mut self, spans: &ArrayRef, sign: i64) -> DfResult<()> {
         for span in spans.as_primitive::<IntervalMonthDayNanoType>().iter().flatten() {
-            let span_parts = [1, i64::from(span.months), i64::from(span.days), span.nanoseconds / 1_000];
+            let span_parts =
+                [1, i64::from(span.months), i64::from(span.days), span.nanoseconds / 1_000];
             for (sum, part) in self.parts.iter_mut().zip(span_parts) {
                 *sum = sum.checked_add(sign * part).ok_or_else(interval_out_of_range)?;
             }

@@ -131,7 +131,11 @@ impl ScalarUDFImpl for WholeSeconds {
         let Some(value) = args.pop() else { return Ok(ExprSimplifyResult::Original(args)) };
         let data_type = value.get_type(info.schema())?;
         let wanted = in_seconds(&data_type);
-        Ok(ExprSimplifyResult::Simplified(if data_type == wanted { value } else { cast(value, wanted) }))
+        Ok(ExprSimplifyResult::Simplified(if data_type == wanted {
+            value
+        } else {
+            cast(value, wanted)
+        }))
     }
 
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
@@ -168,7 +172,11 @@ impl ScalarUDFImpl for DateTrunc {
 
     fn return_field_from_args(&self, args: ReturnFieldArgs<'_>) -> DfResult<FieldRef> {
         let data_type = args.arg_fields.get(1).map_or(MICROS, |time| time.data_type().clone());
-        Ok(Arc::new(Field::new(self.name(), data_type, args.arg_fields.iter().any(|f| f.is_nullable()))))
+        Ok(Arc::new(Field::new(
+            self.name(),
+            data_type,
+            args.arg_fields.iter().any(|f| f.is_nullable()),
+        )))
     }
 
     fn coerce_types(&self, types: &[DataType]) -> DfResult<Vec<DataType>> {

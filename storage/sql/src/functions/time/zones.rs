@@ -167,7 +167,9 @@ pub(crate) const ADD_IN_ZONE: Scalar = Scalar {
 
 fn add_in_zone(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     let data_type = columns[0].data_type();
-    let Some(zone) = Zone::of(data_type)? else { return Ok(arrow_array::new_null_array(data_type, rows)) };
+    let Some(zone) = Zone::of(data_type)? else {
+        return Ok(arrow_array::new_null_array(data_type, rows));
+    };
     let times: ArrayRef = Arc::new(micros(&columns[0])?);
     let mut spans = cast(&columns[1], &INTERVAL)?;
     if columns[2].as_boolean().true_count() > 0 {

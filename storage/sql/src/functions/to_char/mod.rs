@@ -110,9 +110,11 @@ impl ScalarUDFImpl for ToChar {
             ColumnarValue::Scalar(pattern) => {
                 pattern.try_as_str().flatten().is_some_and(|p| is_for_datafusion(&data_type, p))
             }
-            ColumnarValue::Array(patterns) => {
-                patterns.as_string::<i32>().iter().flatten().any(|p| is_for_datafusion(&data_type, p))
-            }
+            ColumnarValue::Array(patterns) => patterns
+                .as_string::<i32>()
+                .iter()
+                .flatten()
+                .any(|p| is_for_datafusion(&data_type, p)),
         };
         if has_percent {
             return self.inner.invoke_with_args(args);

@@ -110,8 +110,10 @@ impl Visitor for Search<'_> {
         if self.skipped > 0 || aggregates || self.keys.contains(&expr) {
             self.skipped += 1;
         } else {
-            self.references
-                .extend(Reference::of(expr).filter(|reference| self.subqueries == 0 || reference.0.is_some()));
+            self.references.extend(
+                Reference::of(expr)
+                    .filter(|reference| self.subqueries == 0 || reference.0.is_some()),
+            );
         }
         ControlFlow::Continue(())
     }

@@ -199,8 +199,9 @@ impl Namespace {
     pub(super) fn determined(&self, keys: &[Reference], used: &[Reference]) -> Vec<Expr> {
         let mut missing_columns = Vec::new();
         for (table, qualifier, columns) in self.tables() {
-            let is_among =
-                |all: &[Reference], name: &str| all.iter().any(|reference| reference.covers(&table, name));
+            let is_among = |all: &[Reference], name: &str| {
+                all.iter().any(|reference| reference.covers(&table, name))
+            };
             if !columns.key.is_empty() && columns.key.iter().all(|name| is_among(keys, name)) {
                 let missing = columns
                     .names

@@ -49,7 +49,8 @@ pub(super) fn output_columns(items: &[SelectItem], scope: &Namespace) -> Columns
         let excluded = excluded(options);
         all.names.extend(columns.names.into_iter().filter(|name| !excluded.contains(name)));
         if options.opt_replace.is_none() {
-            all.widths.extend(columns.widths.into_iter().filter(|entry| !excluded.contains(&entry.0)));
+            all.widths
+                .extend(columns.widths.into_iter().filter(|entry| !excluded.contains(&entry.0)));
         }
         all.is_partial |= columns.is_partial;
     }

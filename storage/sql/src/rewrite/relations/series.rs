@@ -52,7 +52,9 @@ pub(super) fn qualify(expr: &mut Expr, scopes: &[Namespace]) {
 }
 
 pub(crate) fn is_series(name: &ObjectName) -> bool {
-    ["generate_series", "range"].iter().any(|function| name.to_string().eq_ignore_ascii_case(function))
+    ["generate_series", "range"]
+        .iter()
+        .any(|function| name.to_string().eq_ignore_ascii_case(function))
 }
 
 /// Returns the alias of a series whose column is [`VALUE`].

@@ -38,8 +38,9 @@ pub(super) fn evaluate_once(mut call: ScalarFunction) -> Transformed<Expr> {
     let mut rest = call.args.split_off(at);
     if let Some(last) = rest.iter().position(is_never_null) {
         // The harmless ones stay, because they can make the result's column `NOT NULL`.
-        let is_harmless =
-            |argument: &Expr| !is_volatile(argument) && !can_fail(argument, &DFSchema::empty(), Input::Any);
+        let is_harmless = |argument: &Expr| {
+            !is_volatile(argument) && !can_fail(argument, &DFSchema::empty(), Input::Any)
+        };
         let unreachable = rest.split_off(last + 1);
         rest.extend(unreachable.into_iter().filter(is_harmless));
     }

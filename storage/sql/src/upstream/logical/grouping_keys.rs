@@ -72,13 +72,15 @@ fn project_keys(all: Aggregate) -> DfResult<Transformed<LogicalPlan>> {
         return Ok(Transformed::no(LogicalPlan::Aggregate(all)));
     }
     // `grouping(qty + 1)` must reference the projected key.
-    let is_made =
-        |e: Expr| match distinct_keys.iter().find(|key| matches!(key, Expr::Alias(key) if *key.expr == e)) {
-            Some(Expr::Alias(key)) => {
-                Transformed::yes(Expr::Column(Column::new_unqualified(key.name.clone())))
-            }
-            _ => Transformed::no(e),
-        };
+    let is_made = |e: Expr| match distinct_keys
+        .iter()
+        .find(|key| matches!(key, Expr::Alias(key) if *key.expr == e))
+    {
+        Some(Expr::Alias(key)) => {
+            Transformed::yes(Expr::Column(Column::new_unqualified(key.name.clone())))
+        }
+        _ => Transformed::no(e),
+    };
     let of_group = |e: Expr| match e {
         Expr::AggregateFunction(mut call) if call.func.name() == "grouping" => {
             let args =
@@ -95,8 +97,10 @@ fn project_keys(all: Aggregate) -> DfResult<Transformed<LogicalPlan>> {
     });
     let calls = calls.collect::<DfResult<Vec<Expr>>>()?;
     let columns = all.input.schema().iter().map(|(of, field)| Expr::from((of, field)));
-    let below =
-        Projection::try_new(columns.chain(distinct_keys.iter().cloned()).collect(), Arc::clone(&all.input))?;
+    let below = Projection::try_new(
+        columns.chain(distinct_keys.iter().cloned()).collect(),
+        Arc::clone(&all.input),
+    )?;
     Aggregate::try_new(Arc::new(LogicalPlan::Projection(below)), group, calls)
         .map(|all| Transformed::yes(LogicalPlan::Aggregate(all)))
 }

@@ -69,8 +69,10 @@ async fn reusable_chunks(
     target_fields: &Fields,
 ) -> Result<Vec<Option<Chunk>>> {
     let file_fields = reader.schema().fields();
-    let places: Vec<Option<usize>> =
-        target_fields.iter().map(|field| file_fields.iter().position(|f| is_same(f, field))).collect();
+    let places: Vec<Option<usize>> = target_fields
+        .iter()
+        .map(|field| file_fields.iter().position(|f| is_same(f, field)))
+        .collect();
     let present: Vec<usize> = places.iter().flatten().copied().collect();
     let mut chunks = reader.chunks(group, &present).await?.into_iter();
     let reused = target_fields.iter().zip(places).map(|(field, place)| {
@@ -87,5 +89,7 @@ async fn reusable_chunks(
 /// Returns whether two fields encode their values in the same way.
 fn is_same(file_field: &Field, target_field: &Field) -> bool {
     let id = |f: &Field| f.metadata().get(FIELD_ID).cloned();
-    file_field.name() == target_field.name() && file_field.data_type() == target_field.data_type() && id(file_field) == id(target_field)
+    file_field.name() == target_field.name()
+        && file_field.data_type() == target_field.data_type()
+        && id(file_field) == id(target_field)
 }

@@ -206,7 +206,8 @@ fn with_previous_values(
         });
     }
     let place = |row: usize| {
-        let before = previous_rows.get(&row).and_then(|(source, at)| Some((numbers[*source]?, *at)));
+        let before =
+            previous_rows.get(&row).and_then(|(source, at)| Some((numbers[*source]?, *at)));
         before.unwrap_or((0, row))
     };
     let places: Vec<(usize, usize)> = (0..current.len()).map(place).collect();

@@ -177,13 +177,16 @@ impl MergeSession {
         while !open.is_empty() {
             let name = |head: &usize| element_key(parents.value(*head), Some(lengths[*head]));
             let names = StringArray::from_iter_values(open.iter().map(name));
-            let head_scopes = StringArray::from_iter_values(open.iter().map(|head| scopes.value(*head)));
+            let head_scopes =
+                StringArray::from_iter_values(open.iter().map(|head| scopes.value(*head)));
             let keys = self.ids(head_scopes.iter().flatten(), &names)?;
             let columns: [(&str, ArrayRef); 2] =
                 [("_key_scope", Arc::new(head_scopes)), ("_source_key", Arc::new(names))];
             let rows = RecordBatch::try_from_iter(columns)?;
             let mut slot_numbers = self.load_key_states(&keys, &rows).await?.into_iter();
-            open.retain(|_| slot_numbers.next().is_some_and(|at| self.slots.states[at].entry.is_some()));
+            open.retain(|_| {
+                slot_numbers.next().is_some_and(|at| self.slots.states[at].entry.is_some())
+            });
             open.iter().for_each(|head| lengths[*head] += 1);
         }
         Ok(lengths)

@@ -174,7 +174,9 @@ impl HubSpot {
                     let mut pipelines = NamesById::new();
                     let mut stages = NamesById::new();
                     for pipeline in response.results {
-                        stages.extend(pipeline.stages.into_iter().map(|stage| (stage.id, stage.label)));
+                        stages.extend(
+                            pipeline.stages.into_iter().map(|stage| (stage.id, stage.label)),
+                        );
                         pipelines.insert(pipeline.id, pipeline.label);
                     }
                     labels.pipelines = Some(pipelines);

@@ -213,7 +213,12 @@ impl Engine {
         let mut wanted_files = listed.files;
         wanted_files.retain(|f| self.state.wants(f, now));
         if let Some(done) = listed.done {
-            wanted_files.extend(self.find_late(listed.late, done, &extent, listed.cut.as_deref())?);
+            wanted_files.extend(self.find_late(
+                listed.late,
+                done,
+                &extent,
+                listed.cut.as_deref(),
+            )?);
         }
         self.consult_bookmarks(differences, &mut wanted_files, listed.cut.as_deref())
             .map_err(|fault| retry_error(&self.config.url, fault))?;
@@ -230,7 +235,8 @@ impl Engine {
                 self.state.shrink();
             }
         }
-        let skip = old_names.filter(|_| listed.cut.is_none()).and_then(|names| names.end(&wanted_files));
+        let skip =
+            old_names.filter(|_| listed.cut.is_none()).and_then(|names| names.end(&wanted_files));
         self.dirty |= skip.is_some_and(|skip| self.state.skip(skip));
         if wanted_files.is_empty() {
             if resumed {

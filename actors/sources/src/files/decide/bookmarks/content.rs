@@ -46,7 +46,11 @@ impl Content {
     }
 
     /// Like [`Self::of`], but an object is hashed too.
-    pub fn hashed(file: &SourceFile, now: &FileInfo, known_digest: Option<u64>) -> io::Result<Self> {
+    pub fn hashed(
+        file: &SourceFile,
+        now: &FileInfo,
+        known_digest: Option<u64>,
+    ) -> io::Result<Self> {
         let digest = Some(known_digest.map_or_else(|| digest(file, now.size), Ok)?);
         Ok(Self { digest, created: file.created(), ..Self::listed(now) })
     }

@@ -60,7 +60,8 @@ impl Bookmarks {
                 && (entry.size, entry.time, entry.modified, &entry.id)
                     == (f.size, f.time, f.modified, &f.id)
         };
-        let was_matched = || self.adopted_names.as_ref().is_none_or(|pattern| pattern.is_match(&f.name));
+        let was_matched =
+            || self.adopted_names.as_ref().is_none_or(|pattern| pattern.is_match(&f.name));
         // Unless it follows a loss, adoption omits the old objects that `ascending_names` skips.
         let may_be_omitted =
             self.listing.is_bucket() && head.lost_until.is_none() && f.time <= self.adopted_until;

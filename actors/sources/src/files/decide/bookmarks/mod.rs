@@ -225,7 +225,8 @@ impl Bookmarks {
         let adopted = self.all().filter(|mark| mark.is_adopted).map(|mark| mark.arrived);
         self.adopted_until = adopted.max().unwrap_or(i64::MIN);
         let head = &self.marks.head;
-        let pattern = Some(&head.pattern).filter(|pattern| !pattern.is_empty() && self.is_recovering());
+        let pattern =
+            Some(&head.pattern).filter(|pattern| !pattern.is_empty() && self.is_recovering());
         self.adopted_names = pattern.and_then(|pattern| glob::compile(pattern).ok());
         self.is_loaded = true;
         Ok(())

@@ -100,8 +100,9 @@ impl Sums {
         for (column, amount) in amounts(row).filter(|(_, amount)| amount[0] != 0.0) {
             let sums = self.columns.get(column).copied().unwrap_or_default();
             all += 1;
-            let is_equal =
-                |sum: [f64; 2]| (0..2).any(|i| (amount[i] - sum[i]).abs() <= amount[i].abs() * error);
+            let is_equal = |sum: [f64; 2]| {
+                (0..2).any(|i| (amount[i] - sum[i]).abs() <= amount[i].abs() * error)
+            };
             equal += usize::from(
                 [sums.from_left, sums.from_right, sums.accepted].into_iter().any(is_equal),
             );

@@ -211,7 +211,8 @@ fn is_axis(rows: &[Row]) -> bool {
     let next = rows.get(1).map(integers).unwrap_or_default();
     let columns: Vec<usize> = rows[0].values().map(|(column, _)| column).collect();
     let are_adjacent = columns.windows(2).all(|pair| pair[0] + 1 == pair[1]);
-    are_years(&first_row) && !are_years(&next) || are_adjacent && counts(&first_row) && !counts(&next)
+    are_years(&first_row) && !are_years(&next)
+        || are_adjacent && counts(&first_row) && !counts(&next)
 }
 
 /// Returns whether the first row groups columns that the second row names.

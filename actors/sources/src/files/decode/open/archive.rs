@@ -182,7 +182,8 @@ fn members(file: &SourceFile) -> Result<Members, FileError> {
             .checked_sub(member.size())
             .ok_or_else(|| FileError::beyond_limit(expansion_message()))?;
         // Some programs use other capitals or backslashes, which the workbook reader accepts.
-        contents.is_sheet |= name.to_ascii_lowercase().replace('\\', "/").starts_with("xl/workbook.");
+        contents.is_sheet |=
+            name.to_ascii_lowercase().replace('\\', "/").starts_with("xl/workbook.");
         contents.document = contents.document.or(match name.as_str() {
             "word/document.xml" => Some("a Word document"),
             "ppt/presentation.xml" => Some("a presentation"),

@@ -327,7 +327,8 @@ pub fn table_form(
         let detected = path_of(&file_form);
         let mut lists = Vec::new();
         let shared_table = shared.get();
-        let is_column = detected.as_ref().is_some_and(|path| is_in_column(path, &shared_table.fields));
+        let is_column =
+            detected.as_ref().is_some_and(|path| is_in_column(path, &shared_table.fields));
         match shared_table.table.as_deref() {
             Some(ALL_LISTS) => {
                 let note = |path: &str, first: u8| {

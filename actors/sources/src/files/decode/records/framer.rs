@@ -427,8 +427,7 @@ impl Framer {
         let Some(end) = memchr::memchr(b'\n', rest) else { return false };
         let mut row = Vec::new();
         let line = std::str::from_utf8(&rest[..end]).unwrap_or_default().trim_end();
-        cells(line, dialect, &mut row).is_ok()
-            && (self.columns == 0 || row.len() == self.columns)
+        cells(line, dialect, &mut row).is_ok() && (self.columns == 0 || row.len() == self.columns)
     }
 
     /// Returns whether the unterminated record has too few cells and may be incomplete.
@@ -436,9 +435,7 @@ impl Framer {
         let Framing::Csv(dialect) = self.scanner.framing() else { return false };
         let mut row = Vec::new();
         let line = std::str::from_utf8(&self.carry).unwrap_or_default();
-        !line.ends_with('\n')
-            && cells(line, dialect, &mut row).is_ok()
-            && row.len() < self.columns
+        !line.ends_with('\n') && cells(line, dialect, &mut row).is_ok() && row.len() < self.columns
     }
 
     fn keep_rest(&mut self, buf: &[u8], pos: usize) {

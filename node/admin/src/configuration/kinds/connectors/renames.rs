@@ -120,7 +120,8 @@ impl<'a> StoredConnectors<'a> {
         });
         let omitted = self.predecessors.omitted().filter(|_| current.is_some());
         for other in moved.chain(omitted) {
-            let shares_rows = current.is_some_and(|connector| connector.key_scope() == other.key_scope());
+            let shares_rows =
+                current.is_some_and(|connector| connector.key_scope() == other.key_scope());
             if !shares_rows && reads_same_records(other, new) && has_records(self.cx, other)? {
                 return Err(invalid(format!(
                     "it would add the rows of connector {} a second time; `renamed_from` needs a \

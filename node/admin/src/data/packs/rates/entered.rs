@@ -49,7 +49,9 @@ fn read_file(all: &mut Entered, file: &[u8]) -> Result<(), Error> {
     let unreadable = |e: csv::Error| invalid(format!("the file cannot be read: {e}"));
     let header = reader.headers().map_err(unreadable)?.clone();
     let find = |names: &[&str]| {
-        header.iter().position(|heading| names.iter().any(|name| heading.eq_ignore_ascii_case(name)))
+        header
+            .iter()
+            .position(|heading| names.iter().any(|name| heading.eq_ignore_ascii_case(name)))
     };
     let [Some(code), Some(from), Some(rate)] = COLUMNS.map(find) else {
         return Err(invalid("the first line must name the columns currency, from and rate"));

@@ -41,7 +41,8 @@ impl<'a> Describer<'a> {
 
     fn mailing(&self, key: &BookmarkKey, mailing: &Mailing) -> Result<pb::Mailing, Error> {
         let report = MailedReport::of(&self.handler.base, key)?;
-        let addresses = mailing.recipients.iter().filter_map(|recipient| self.directory.address(recipient));
+        let addresses =
+            mailing.recipients.iter().filter_map(|recipient| self.directory.address(recipient));
         Ok(pb::Mailing {
             id: id_of(key),
             problem: self.problem(key, mailing, &report).unwrap_or_default(),
@@ -122,7 +123,8 @@ impl MailingHandler {
         // A recipient who is suspended for a while need not be removed.
         let old = self.base.services().catalog.view().get::<Mailings>(&watched.key)?;
         let mut added = recipients.clone();
-        added.retain(|recipient| old.as_ref().is_none_or(|old| !old.recipients.contains(recipient)));
+        added
+            .retain(|recipient| old.as_ref().is_none_or(|old| !old.recipients.contains(recipient)));
         if let Some(problem) = describer.refused_recipient(&added, server) {
             return Err(invalid(problem));
         }

@@ -58,7 +58,10 @@ fn parse_console_url(text: &str) -> Result<String, Error> {
 pub(crate) fn parse(settings: &pb::MailServer) -> Result<MailServer, Error> {
     let is_plain =
         |text: &&String| text.len() <= MAX_TEXT_BYTES && !text.contains(char::is_control);
-    if ![&settings.host, &settings.username, &settings.sender, &settings.console_url].iter().all(is_plain) {
+    if ![&settings.host, &settings.username, &settings.sender, &settings.console_url]
+        .iter()
+        .all(is_plain)
+    {
         return Err(invalid("each setting of a mail server must be one short line"));
     }
     let host = settings.host.trim().trim_matches(['[', ']']).to_lowercase();

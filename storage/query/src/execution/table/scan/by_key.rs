@@ -167,7 +167,8 @@ impl KeyReader {
     ) -> Option<RecordBatch> {
         let mut matches = Vec::new();
         for row in rows {
-            let row_key = self.keys.iter().map(|key| ScalarValue::try_from_array(row.column(*key), 0));
+            let row_key =
+                self.keys.iter().map(|key| ScalarValue::try_from_array(row.column(*key), 0));
             if row_key.collect::<Result<Vec<_>, _>>().ok()?.as_slice() == values {
                 matches.push(row);
             }

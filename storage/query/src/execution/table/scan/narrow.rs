@@ -91,7 +91,8 @@ impl Files<'_> {
         for column in &mut estimate.columns {
             column.distinct = column.distinct.or(Some(rows as f64));
         }
-        let lookup = filters.iter().find_map(|filter| Lookup::of(filter, schema, self.stored, &estimate));
+        let lookup =
+            filters.iter().find_map(|filter| Lookup::of(filter, schema, self.stored, &estimate));
         // An index reads one column, whereas a change would read all.
         lookup.map(Lookup::eager)
     }

@@ -336,7 +336,8 @@ impl Visitor for Search {
                 let first = parts.first().map(|first| self.reference(None, first));
                 let first = first.filter(|first| !first.names_source());
                 references.extend(first.map(|first| Reference { has_fields: true, ..first }));
-                references.extend(parts.windows(2).map(|pair| self.reference(Some(&pair[0]), &pair[1])));
+                references
+                    .extend(parts.windows(2).map(|pair| self.reference(Some(&pair[0]), &pair[1])));
             }
             Expr::IsNull(value)
             | Expr::IsNotNull(value)

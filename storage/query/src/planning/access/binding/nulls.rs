@@ -177,7 +177,9 @@ async fn lineage_of_mart(
 ) -> Result<ColumnLineage, Error> {
     let name = days::base(layer, name);
     let mut pack = planner.scope.definition(layer, name)?.map(|(pack, _)| pack);
-    if let (None, Some(hash)) = (&pack, planner.scope.find(layer, name)?.and_then(|table| table.pack)) {
+    if let (None, Some(hash)) =
+        (&pack, planner.scope.find(layer, name)?.and_then(|table| table.pack))
+    {
         pack = planner.scope.resources.pack(&hash)?;
     }
     if pack.is_none()
@@ -186,7 +188,8 @@ async fn lineage_of_mart(
     {
         pack = planner.scope.resources.definitions_of(&build)?;
     }
-    let Some((pack, mart)) = pack.as_ref().and_then(|loaded| Some((loaded, loaded.mart(layer, name)?)))
+    let Some((pack, mart)) =
+        pack.as_ref().and_then(|loaded| Some((loaded, loaded.mart(layer, name)?)))
     else {
         return Ok(ColumnLineage::default());
     };
@@ -219,7 +222,9 @@ async fn inputs_of(
             let Some(definition) = pack.as_ref().and_then(|pack| entity(pack, &address.1)) else {
                 continue;
             };
-            let Some(field) = definition.fields().iter().find(|f| f.name == wanted) else { continue };
+            let Some(field) = definition.fields().iter().find(|f| f.name == wanted) else {
+                continue;
+            };
             for (of, input) in marks::inputs(definition, field) {
                 pending.push(((layer, of.to_owned()), input.to_owned()));
             }

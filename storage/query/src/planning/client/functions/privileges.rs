@@ -73,7 +73,8 @@ impl CallContext<'_> {
             return Ok(caller);
         }
         let other = self.role(first(args))?;
-        let is_foreign = caller.zip(other.as_ref()).is_some_and(|(caller, other)| !caller.belongs_to(other));
+        let is_foreign =
+            caller.zip(other.as_ref()).is_some_and(|(caller, other)| !caller.belongs_to(other));
         if is_foreign && self.scope.access.rights.is_some() {
             let message = "viewers can test only their own privileges and those of their groups";
             return Err(external(Error::new(ErrorCode::PermissionDenied, message)));
@@ -102,7 +103,8 @@ impl CallContext<'_> {
 
     fn address(&self, value: &ScalarValue) -> DfResult<Option<Address>> {
         let relation = self.any_relation(value)?;
-        let address = relation.map(|r| self.scope.address_of(r.stored.as_ref(), &r.schema, &r.name));
+        let address =
+            relation.map(|r| self.scope.address_of(r.stored.as_ref(), &r.schema, &r.name));
         address.transpose().map_err(external)
     }
 }
@@ -135,7 +137,8 @@ fn has_on_table(
     let can_write =
         holder.can_write() && context.any_relation(named)?.is_some_and(|r| r.sql_table().is_some());
     for keyword in wanted(args) {
-        let writes = WRITE_PRIVILEGES.iter().any(|privilege| privilege.eq_ignore_ascii_case(&keyword));
+        let writes =
+            WRITE_PRIVILEGES.iter().any(|privilege| privilege.eq_ignore_ascii_case(&keyword));
         if writes && can_write
             || context.scope.has_on_table(&holder, &table, &keyword).map_err(external)?
         {
@@ -181,7 +184,8 @@ pub(in crate::planning::client) fn functions() -> Vec<Function> {
         }),
         one("row_security_active", 1..=1, Boolean, |a, args| {
             flag(Some(
-                a.address(first(args))?.is_some_and(|address| a.scope.is_row_security_active(&address)),
+                a.address(first(args))?
+                    .is_some_and(|address| a.scope.is_row_security_active(&address)),
             ))
         }),
     ]

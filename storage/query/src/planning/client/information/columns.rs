@@ -55,7 +55,10 @@ pub(super) fn columns(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
                 ("character_maximum_length", maybe_number(length)),
                 ("dtd_identifier", text(column.number)),
                 ("is_identity", yes_or_no(column.identity.is_some())),
-                ("identity_cycle", yes_or_no(column.identity.is_some_and(|sequence| sequence.rule.cycles))),
+                (
+                    "identity_cycle",
+                    yes_or_no(column.identity.is_some_and(|sequence| sequence.rule.cycles)),
+                ),
                 ("is_generated", text("NEVER")),
                 ("is_updatable", yes_or_no(r.sql_table().is_some())),
             ];
@@ -81,7 +84,9 @@ pub(super) fn element_types(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
     for r in listed(metadata).filter(|r| r.schema != NAME) {
         for (field, number) in r.columns(metadata.scope)?.fields().iter().zip(1i64..) {
-            let Some(element) = types::by_list(r.type_of(metadata.scope, field).0) else { continue };
+            let Some(element) = types::by_list(r.type_of(metadata.scope, field).0) else {
+                continue;
+            };
             out.push(vec![
                 ("object_catalog", text(&metadata.scope.slug)),
                 ("object_schema", text(&r.schema)),

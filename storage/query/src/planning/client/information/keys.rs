@@ -78,7 +78,9 @@ pub(super) fn constraints(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     }
     for NotNull { name, table, .. } in not_nulls(metadata)? {
         let properties = properties("CHECK", Timing::Immediate, true);
-        out.push([constraint(metadata, &table, &name), of_table(metadata, &table), properties].concat());
+        out.push(
+            [constraint(metadata, &table, &name), of_table(metadata, &table), properties].concat(),
+        );
     }
     Ok(out)
 }
@@ -86,7 +88,9 @@ pub(super) fn constraints(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
 pub(super) fn checks(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
     let mut add = |table: &TableName, name: &str, clause: String| {
-        out.push([constraint(metadata, table, name), vec![("check_clause", text(clause))]].concat());
+        out.push(
+            [constraint(metadata, table, name), vec![("check_clause", text(clause))]].concat(),
+        );
     };
     for key in keys(metadata)? {
         if let KeyKind::Check(sql) = &key.kind {

@@ -192,7 +192,8 @@ fn schemata(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut names = schemas(metadata.scope)?;
     names.retain(|name| name != NAME && name != "pg_catalog");
     names.sort_unstable();
-    let row =
-        |name: String| vec![("catalog_name", text(&metadata.scope.slug)), ("schema_name", text(name))];
+    let row = |name: String| {
+        vec![("catalog_name", text(&metadata.scope.slug)), ("schema_name", text(name))]
+    };
     Ok(names.into_iter().map(row).collect())
 }

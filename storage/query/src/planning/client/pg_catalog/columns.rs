@@ -46,7 +46,13 @@ impl<'a> Columns<'a> {
     pub(crate) fn new(metadata: &'a Metadata<'a>) -> Result<Self> {
         let views = metadata.scope.saved_views()?;
         let path = SearchPath::of(metadata.scope);
-        Ok(Self { known: metadata, silver: own_keys(metadata)?, path, sequences: views.sequences(), views })
+        Ok(Self {
+            known: metadata,
+            silver: own_keys(metadata)?,
+            path,
+            sequences: views.sequences(),
+            views,
+        })
     }
 
     /// Files declare even the primary key as nullable.
@@ -74,8 +80,10 @@ impl<'a> Columns<'a> {
         let required = self.required(r);
         let owned =
             self.sequences.iter().filter(|s| table.is_some() && s.table.as_deref() == table);
-        let identities: Vec<_> =
-            owned.map(|placed| &placed.sequence).filter(|sequence| sequence.identity.is_some()).collect();
+        let identities: Vec<_> = owned
+            .map(|placed| &placed.sequence)
+            .filter(|sequence| sequence.identity.is_some())
+            .collect();
         let column = |(field, number): (&Arc<Field>, i64)| {
             let name = field.name();
             let of = r.type_of(scope, field);
@@ -86,7 +94,8 @@ impl<'a> Columns<'a> {
                     self.sequence_name(used)
                 })
             });
-            let identity = identities.iter().copied().find(|sequence| sequence.column.as_ref() == Some(name));
+            let identity =
+                identities.iter().copied().find(|sequence| sequence.column.as_ref() == Some(name));
             Column {
                 field: Arc::clone(field),
                 number,

@@ -18,7 +18,11 @@ use crate::relations::views;
 /// Returns whether a relation has row security. Its changes and earlier days share it.
 pub(super) fn is_enabled(rules: &AccessRules, r: &Relation) -> Cell {
     let security_of = |name: &str| rules.row_security.get(&format!("{}.{name}", r.schema));
-    Cell::Flag(security_of(&r.name).or_else(|| security_of(views::base(&r.name))).is_some_and(|security| security.is_enabled))
+    Cell::Flag(
+        security_of(&r.name)
+            .or_else(|| security_of(views::base(&r.name)))
+            .is_some_and(|security| security.is_enabled),
+    )
 }
 
 /// Only administrators see policies, because they name users and can quote values. A dump has none,
@@ -97,7 +101,10 @@ pub(super) fn records(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
                 ("polrelid", number(r.oid)),
                 ("polcmd", text("r")),
                 ("polpermissive", Cell::Flag(!policy.is_restrictive)),
-                ("polroles", Cell::Numbers(roles_of(metadata.scope, policy)?.into_keys().collect())),
+                (
+                    "polroles",
+                    Cell::Numbers(roles_of(metadata.scope, policy)?.into_keys().collect()),
+                ),
                 ("polqual", text(&policy.condition)),
             ]);
         }

@@ -27,7 +27,10 @@ pub(crate) static TABLES: &[Generator] = &[
                     ("oid", number(schema_oid(name))),
                     ("nspname", text(name)),
                     ("nspowner", number(OWNER)),
-                    ("nspacl", if name == PUBLIC { public_privileges(metadata) } else { Cell::Null }),
+                    (
+                        "nspacl",
+                        if name == PUBLIC { public_privileges(metadata) } else { Cell::Null },
+                    ),
                 ]
             };
             Ok(schemas(metadata.scope)?.iter().map(row).collect())
@@ -66,7 +69,9 @@ pub(crate) static TABLES: &[Generator] = &[
     Generator { name: "pg_stat_gssapi", rows: |metadata| connection(metadata, |_, _| Vec::new()) },
     Generator {
         name: "pg_stat_ssl",
-        rows: |metadata| connection(metadata, |_, backend| vec![("ssl", Cell::Flag(backend.is_encrypted))]),
+        rows: |metadata| {
+            connection(metadata, |_, backend| vec![("ssl", Cell::Flag(backend.is_encrypted))])
+        },
     },
     Generator {
         name: "pg_stat_database",
@@ -170,37 +175,40 @@ fn connection(
     metadata: &Metadata<'_>,
     columns: fn(&Metadata<'_>, &Backend) -> SparseRow,
 ) -> Result<Vec<SparseRow>> {
-    let row = |backend: &Backend| [vec![("pid", number(backend.pid))], columns(metadata, backend)].concat();
+    let row = |backend: &Backend| {
+        [vec![("pid", number(backend.pid))], columns(metadata, backend)].concat()
+    };
     Ok(metadata.scope.session_settings.backend.as_deref().map(row).into_iter().collect())
 }
 
 /// Lists the visible connections of all nodes, and the queries of other protocols.
 fn activity(metadata: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let backend = |pid: i32,
-                   user: &str,
-                   address: Option<SocketAddr>,
-                   since: i64,
-                   application: &str| {
-        let mut row = vec![
-            ("datid", number(DATABASE)),
-            ("datname", text(&metadata.scope.slug)),
-            ("pid", number(pid)),
-            (
-                "usesysid",
-                if user == metadata.scope.session_settings.user { number(OWNER) } else { Cell::Null },
-            ),
-            ("usename", text(user)),
-            ("application_name", text(application)),
-            ("client_addr", maybe(address.map(|address| address.ip()))),
-            ("client_port", address.map_or(Cell::Null, |address| number(address.port()))),
-            ("backend_start", number(since)),
-            ("backend_type", text("client backend")),
-        ];
-        row.extend(
-            ["leader_pid", "backend_xid", "backend_xmin", "query_id"].map(|c| (c, Cell::Null)),
-        );
-        row
-    };
+    let backend =
+        |pid: i32, user: &str, address: Option<SocketAddr>, since: i64, application: &str| {
+            let mut row = vec![
+                ("datid", number(DATABASE)),
+                ("datname", text(&metadata.scope.slug)),
+                ("pid", number(pid)),
+                (
+                    "usesysid",
+                    if user == metadata.scope.session_settings.user {
+                        number(OWNER)
+                    } else {
+                        Cell::Null
+                    },
+                ),
+                ("usename", text(user)),
+                ("application_name", text(application)),
+                ("client_addr", maybe(address.map(|address| address.ip()))),
+                ("client_port", address.map_or(Cell::Null, |address| number(address.port()))),
+                ("backend_start", number(since)),
+                ("backend_type", text("client backend")),
+            ];
+            row.extend(
+                ["leader_pid", "backend_xid", "backend_xmin", "query_id"].map(|c| (c, Cell::Null)),
+            );
+            row
+        };
     let running = metadata.scope.running()?;
     let mut rows = BTreeMap::new();
     for c in running.connections {
@@ -252,7 +260,8 @@ fn abbreviations() -> Vec<SparseRow> {
         }
     }
     let common = all.values().filter_map(|uses| {
-        uses.iter().max_by_key(|usage| uses.iter().filter(|other| other.fix() == usage.fix()).count())
+        uses.iter()
+            .max_by_key(|usage| uses.iter().filter(|other| other.fix() == usage.fix()).count())
     });
     common.map(offset_row).collect()
 }

@@ -172,7 +172,11 @@ impl MetaTable {
     }
 
     /// Generates the columns at these positions.
-    pub(super) fn read(&self, metadata: &Metadata<'_>, projection: &[usize]) -> Result<RecordBatch> {
+    pub(super) fn read(
+        &self,
+        metadata: &Metadata<'_>,
+        projection: &[usize],
+    ) -> Result<RecordBatch> {
         let default = |at: &usize| match self.columns[*at] {
             ("tableoid", _) => Cell::Number(self.oid),
             // Every row appears new, so a client that refreshes by age misses no change.
@@ -186,7 +190,8 @@ impl MetaTable {
         let kinds: Vec<_> = projection.iter().map(|at| layout.kinds[*at]).collect();
         let generated = self.generator.map_or_else(|| Ok(Vec::new()), |g| (g.rows)(metadata))?;
         let is_unknown = |name: &str| self.columns.iter().all(|column| column.0 != name);
-        if let Some((name, _)) = generated.iter().take(1).flatten().find(|cell| is_unknown(cell.0)) {
+        if let Some((name, _)) = generated.iter().take(1).flatten().find(|cell| is_unknown(cell.0))
+        {
             let what = format!("table {}", self.name);
             return Err(StorageError::corrupt(what, format!("column {name} does not exist")));
         }

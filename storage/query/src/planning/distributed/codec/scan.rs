@@ -113,7 +113,9 @@ impl Codec {
         let common = self.describe_scan(config, parquet)?;
         let groups_per_task = config.file_groups.len();
         let mut parts = Vec::new();
-        for groups in split_evenly(&config.file_groups, groups_per_task * tasks).chunks(groups_per_task) {
+        for groups in
+            split_evenly(&config.file_groups, groups_per_task * tasks).chunks(groups_per_task)
+        {
             let mut scan = common.clone();
             for group in groups {
                 scan.partitions.push(group.iter().map(File::of).collect::<DfResult<_>>()?);

@@ -55,10 +55,9 @@ impl Inputs {
     pub(super) fn get(&self, column: &Column) -> Option<&Traced> {
         let by_name = |(traced_column, _): &&(Column, Traced)| {
             traced_column.name == column.name
-                && column
-                    .relation
-                    .as_ref()
-                    .is_none_or(|r| traced_column.relation.as_ref().is_some_and(|o| o.resolved_eq(r)))
+                && column.relation.as_ref().is_none_or(|r| {
+                    traced_column.relation.as_ref().is_some_and(|o| o.resolved_eq(r))
+                })
         };
         let exact = self.columns.iter().find(|(traced_column, _)| traced_column == column);
         exact.or_else(|| self.columns.iter().find(by_name)).map(|(_, traced)| traced)

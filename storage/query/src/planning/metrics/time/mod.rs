@@ -246,9 +246,13 @@ impl Timeline<'_> {
         };
         // The steps come from all rows, so that they are the same for every group and filter.
         let step = selection.column(STEP);
-        let (distinct_steps, _) = aggregate(self.rows.plan.clone(), vec![step.clone()], Vec::new())?;
-        let (step_list, mut list) =
-            aggregate(distinct_steps, Vec::new(), vec![function(self.planner, "array_agg", step)?])?;
+        let (distinct_steps, _) =
+            aggregate(self.rows.plan.clone(), vec![step.clone()], Vec::new())?;
+        let (step_list, mut list) = aggregate(
+            distinct_steps,
+            Vec::new(),
+            vec![function(self.planner, "array_agg", step)?],
+        )?;
         let (step_list, newest) = self.with_newest(step_list, steps.today)?;
         list.extend(newest.clone());
         let mut columns = vec![ScalarUDF::from(steps.clone()).call(list).alias(GENERATED)];

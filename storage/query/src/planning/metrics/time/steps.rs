@@ -114,7 +114,12 @@ impl Steps {
     }
 
     /// Returns those of `existing_steps` that a timing reads for a period.
-    fn sources(&self, timing: Timing, period: &[Range<i32>], existing_steps: &[i32]) -> DfResult<Vec<i32>> {
+    fn sources(
+        &self,
+        timing: Timing,
+        period: &[Range<i32>],
+        existing_steps: &[i32],
+    ) -> DfResult<Vec<i32>> {
         let within = |range: &Range<i32>| {
             let position = |day: i32| existing_steps.partition_point(|step| *step < day);
             position(range.start)..position(range.end)
@@ -122,7 +127,8 @@ impl Steps {
         let shifted =
             period.iter().map(|r| timing.ago.map_or(Ok(r.clone()), |span| self.shift(r, span)));
         let period = shifted.collect::<DfResult<Vec<_>>>()?;
-        let (Some(end), Some(&first), Some(&last)) = (period.last(), existing_steps.first(), existing_steps.last())
+        let (Some(end), Some(&first), Some(&last)) =
+            (period.last(), existing_steps.first(), existing_steps.last())
         else {
             return Ok(Vec::new());
         };
@@ -165,7 +171,9 @@ impl ScalarUDFImpl for Steps {
     fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
         let arguments = args.args.iter().map(|value| value.to_array(args.number_rows));
         let arguments = arguments.collect::<DfResult<Vec<ArrayRef>>>()?;
-        let Some(step_lists) = arguments.first() else { return internal_err!("expected an argument") };
+        let Some(step_lists) = arguments.first() else {
+            return internal_err!("expected an argument");
+        };
         let end = self.end_of_peers(&arguments)?;
         let mut lists = Vec::new();
         for list in as_list_array(step_lists)?.iter() {
@@ -211,7 +219,8 @@ impl PartitionEvaluator for Steps {
             as_date32_array(steps)?.iter().map(|s| s.unwrap_or(NO_STEP)).collect();
         let mut all = steps.clone();
         all.sort_unstable();
-        let existing_steps: Vec<i32> = all.windows(2).filter(|w| w[0] == w[1]).map(|w| w[0]).collect();
+        let existing_steps: Vec<i32> =
+            all.windows(2).filter(|w| w[0] == w[1]).map(|w| w[0]).collect();
         let horizon = all.last().map_or(NO_STEP, |last| last.saturating_sub(YEAR));
 
         let fields = values[1..].iter().map(|key| SortField::new(key.data_type().clone()));
@@ -262,7 +271,9 @@ impl PartitionEvaluator for Steps {
                     let is_current = self.until_today && timing.at == Some(At::Last)
                         || timing.window.is_some_and(|window| window != Window::All);
                     let ranges = if is_current { &to_today } else { &ranges };
-                    for step in self.sources(*timing, ranges, &existing_steps)?.into_iter().chain(undated) {
+                    for step in
+                        self.sources(*timing, ranges, &existing_steps)?.into_iter().chain(undated)
+                    {
                         *sources.entry(step).or_default() |= 1 << bit;
                     }
                 }

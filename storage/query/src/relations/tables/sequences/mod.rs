@@ -203,10 +203,12 @@ impl Views {
         let free = self.project.iter().flat_map(|project| project.sequences.values());
         let mut all: Vec<_> = free.filter(|placed| matches(&placed.sequence)).cloned().collect();
         for (key, table) in self.tables() {
-            all.extend(table.definition.owned.iter().filter(|sequence| matches(sequence)).map(|sequence| {
-                let schema = table.address(key).0.to_owned();
-                Placed { schema, table: Some(key.clone()), sequence: sequence.clone() }
-            }));
+            all.extend(table.definition.owned.iter().filter(|sequence| matches(sequence)).map(
+                |sequence| {
+                    let schema = table.address(key).0.to_owned();
+                    Placed { schema, table: Some(key.clone()), sequence: sequence.clone() }
+                },
+            ));
         }
         all
     }
@@ -228,7 +230,8 @@ impl Views {
         name: &str,
     ) -> Option<Placed> {
         let named = self.sequences_where(|sequence| sequence.name == name);
-        let within = |schema| named.iter().find(|placed| same_schema(&placed.schema, schema)).cloned();
+        let within =
+            |schema| named.iter().find(|placed| same_schema(&placed.schema, schema)).cloned();
         let path = scope.session_settings.sequences.search_path.iter();
         let listed = path.flat_map(|path| path.split(", "));
         match schema {

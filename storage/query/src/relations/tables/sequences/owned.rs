@@ -10,7 +10,9 @@ use crate::relations::views::invalid;
 impl TableDefinition {
     /// Moves a column's sequences to its new name, or drops them with it.
     pub(crate) fn move_sequences(&mut self, old: &str, new: Option<&String>) {
-        for sequence in self.owned.iter_mut().filter(|sequence| sequence.column.as_deref() == Some(old)) {
+        for sequence in
+            self.owned.iter_mut().filter(|sequence| sequence.column.as_deref() == Some(old))
+        {
             sequence.column = new.cloned();
         }
         self.owned.retain(|sequence| sequence.column.is_some());
@@ -35,6 +37,8 @@ impl TableDefinition {
     /// Returns the sequence of an identity column.
     pub(crate) fn identity_of(&self, column: &str) -> Option<&Sequence> {
         let mut all = self.owned.iter();
-        all.find(|sequence| sequence.identity.is_some() && sequence.column.as_deref() == Some(column))
+        all.find(|sequence| {
+            sequence.identity.is_some() && sequence.column.as_deref() == Some(column)
+        })
     }
 }

@@ -36,7 +36,8 @@ pub(super) fn element(s: &mut Syntax<'_, '_>, all: &mut Columns) -> Result<(), E
         }
         column = Some(typed(s, name, &mut all.constraints)?);
     }
-    let column_names = Vec::from_iter(column.as_ref().map(|column| quote::identifier(&column.name)));
+    let column_names =
+        Vec::from_iter(column.as_ref().map(|column| quote::identifier(&column.name)));
     while matches!(s.peek(0), Token::Word(_)) {
         let name = s.words("constraint").then(|| s.identifier()).transpose()?;
         if let Some(column) = &mut column

@@ -14,7 +14,10 @@ pub(crate) fn create(s: &mut Syntax<'_, '_>, is_unique: bool) -> Result<CreateIn
     s.words("concurrently");
     let if_not_exists = s.words("if not exists");
     // An index is in its table's schema, whichever the name has.
-    let name = (!s.follows("on")).then(|| s.name()).transpose()?.and_then(|mut qualified| qualified.0.pop());
+    let name = (!s.follows("on"))
+        .then(|| s.name())
+        .transpose()?
+        .and_then(|mut qualified| qualified.0.pop());
     s.require("on")?;
     let table = only_name(s)?;
     let method = s.words("using").then(|| s.identifier()).transpose()?;

@@ -87,7 +87,9 @@ fn like(s: &mut Syntax<'_, '_>, position: usize) -> Result<Like, Error> {
 
 /// Parses the clauses after the columns. Those that concern PostgreSQL's storage have no effect.
 fn options(s: &mut Syntax<'_, '_>, table: &mut CreateTable) -> Result<(), Error> {
-    if let Some(clause) = ["INHERITS", "PARTITION", "OF"].into_iter().find(|keyword| s.follows(keyword)) {
+    if let Some(clause) =
+        ["INHERITS", "PARTITION", "OF"].into_iter().find(|keyword| s.follows(keyword))
+    {
         return Err(unsupported(clause));
     }
     s.words("using heap");

@@ -51,7 +51,8 @@ fn attach(view: &mut SavedTable, column: &str, mut sequence: Sequence) {
 impl Execution<'_> {
     fn is_free_for(&self, view: &SavedTable, name: &str) -> Result<bool, Error> {
         let mut owned = view.definition.owned.iter();
-        Ok(owned.all(|sequence| sequence.name != name) && !self.is_taken(view.address("").0, name)?)
+        Ok(owned.all(|sequence| sequence.name != name)
+            && !self.is_taken(view.address("").0, name)?)
     }
 
     fn name_for(&self, view: &SavedTable, column: &str) -> Result<String, Error> {
@@ -140,7 +141,10 @@ impl Execution<'_> {
         with_identity: bool,
     ) -> Result<(), Error> {
         for source_sequence in &source.definition.owned {
-            let (Some(column), Some(_)) = (&source_sequence.column, source_sequence.identity) else { continue };
+            let (Some(column), Some(_)) = (&source_sequence.column, source_sequence.identity)
+            else {
+                continue;
+            };
             view.definition.defaults.remove(column);
             if with_identity {
                 let Sequence { id, name, .. } =

@@ -52,7 +52,8 @@ impl SequenceEdits {
         }
         for placed in self.0.values().filter_map(|edit| edit.after.as_ref()) {
             let is_taken = project.sequences.values().any(|other| {
-                other.sequence.name == placed.sequence.name && same_schema(&other.schema, &placed.schema)
+                other.sequence.name == placed.sequence.name
+                    && same_schema(&other.schema, &placed.schema)
             });
             if is_taken {
                 return Err(conflict(&placed.sequence.name));

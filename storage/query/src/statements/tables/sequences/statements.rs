@@ -51,7 +51,9 @@ impl Execution<'_> {
             [Alteration::Schema(new)] => {
                 self.alter_sequence(placed, &SequenceChange::Schema(new.clone()))?
             }
-            _ => return Err(invalid(format!("{} is a sequence, not a table", placed.sequence.name))),
+            _ => {
+                return Err(invalid(format!("{} is a sequence, not a table", placed.sequence.name)));
+            }
         }
         Ok(true)
     }
@@ -184,7 +186,11 @@ impl Execution<'_> {
         if let Some(all) = self.owned_by(&placed) {
             return all.push(placed.sequence);
         }
-        self.views.project.get_or_insert_default().sequences.insert(placed.sequence.id.clone(), placed);
+        self.views
+            .project
+            .get_or_insert_default()
+            .sequences
+            .insert(placed.sequence.id.clone(), placed);
     }
 
     pub(super) fn remove_sequence(&mut self, placed: &Placed) {
@@ -201,14 +207,18 @@ impl Execution<'_> {
         if dropped.is_empty() {
             return Ok(());
         }
-        let schemas: BTreeMap<_, _> =
-            dropped.iter().map(|placed| (placed.sequence.id.clone(), placed.schema.clone())).collect();
+        let schemas: BTreeMap<_, _> = dropped
+            .iter()
+            .map(|placed| (placed.sequence.id.clone(), placed.schema.clone()))
+            .collect();
         for placed in self.views.sequences() {
             // A table takes its sequences to another schema.
             let name = &placed.sequence.name;
-            if schemas.get(&placed.sequence.id).is_some_and(|old| !same_schema(old, &placed.schema)) {
+            if schemas.get(&placed.sequence.id).is_some_and(|old| !same_schema(old, &placed.schema))
+            {
                 let named = self.views.sequences_where(|other| other.name == *name);
-                if named.iter().filter(|other| same_schema(&other.schema, &placed.schema)).count() > 1
+                if named.iter().filter(|other| same_schema(&other.schema, &placed.schema)).count()
+                    > 1
                 {
                     return Err(exists("relation", name));
                 }
@@ -217,7 +227,10 @@ impl Execution<'_> {
                 self.follow_column_type(before, placed)?;
             } else if self.draft.schemas.get(&placed.schema) == Some(&false) {
                 if !cascades {
-                    return Err(in_use(format!("schema {} is not empty; use CASCADE", placed.schema)));
+                    return Err(in_use(format!(
+                        "schema {} is not empty; use CASCADE",
+                        placed.schema
+                    )));
                 }
                 self.remove_sequence(&placed);
             }
@@ -249,7 +262,9 @@ impl Execution<'_> {
 
     /// Gives a sequence the new type of its column. That of a `serial` column is only widened.
     fn follow_column_type(&mut self, before: &Views, mut placed: Placed) -> Result<(), Error> {
-        let (Some(key), Some(column)) = (&placed.table, &placed.sequence.column) else { return Ok(()) };
+        let (Some(key), Some(column)) = (&placed.table, &placed.sequence.column) else {
+            return Ok(());
+        };
         let [old, new] = [before, &self.views]
             .map(|views| views.all.get(key).and_then(|view| view.integer_type(column)));
         let is_identity = placed.sequence.identity.is_some();
