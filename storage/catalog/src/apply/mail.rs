@@ -37,6 +37,9 @@ pub(super) fn apply(tx: &mut Tx<'_>, tenant: TenantId, command: &MailCommand) ->
                 Some(round) => end_delay(round),
                 None => mailing.round = Some(new_round(&mailing, tx.now)),
             }
+            if next_request_at(tx, key)? > tx.now {
+                return Rejection::TooManyMailRequests.refuse(&[&MailRequest::MAX_PER_DAY]);
+            }
             count_request(tx, key)?;
             store(tx, key, &mailing)
         }
@@ -45,6 +48,10 @@ pub(super) fn apply(tx: &mut Tx<'_>, tenant: TenantId, command: &MailCommand) ->
             let is_busy = mailing.round.as_ref().is_some_and(MailRound::is_open);
             if is_busy || *due <= mailing.served_until {
                 return Ok(Reply::Done);
+            }
+            // Occurrences are at least a week apart, so this one follows a change of the schedule.
+            if due.saturating_sub(mailing.served_until) < DAY_US {
+                count_request(tx, key)?;
             }
             // One round stands for all occurrences that were missed.
             mailing.served_until = tx.now.max(due.saturating_add(ZONE_MARGIN_US));
@@ -59,15 +66,20 @@ fn need(tx: &mut Tx<'_>, key: &BookmarkKey) -> Result<Mailing, ApplyError> {
     tx.need::<Mailings>(key, || "the report's e-mail schedule".to_owned())
 }
 
+/// Returns the earliest time, from now on, at which a mailing's owner is below the limit.
+fn next_request_at(tx: &Tx<'_>, key: &BookmarkKey) -> Result<i64, ApplyError> {
+    let (tenant, owner, _) = key;
+    let requests = tx.get::<MailRequests>(tenant)?.unwrap_or_default();
+    let mut newest_first = requests.iter().rev().filter(|request| request.owner == *owner);
+    let limiting = newest_first.nth(MailRequest::MAX_PER_DAY - 1);
+    Ok(limiting.map_or(tx.now, |request| tx.now.max(request.at + DAY_US)))
+}
+
 /// The count outlasts a mailing, so that deleting it and scheduling it again gains nothing.
 fn count_request(tx: &mut Tx<'_>, key: &BookmarkKey) -> Result<(), ApplyError> {
     let (tenant, owner, _) = key;
     let mut requests = tx.get::<MailRequests>(tenant)?.unwrap_or_default();
     requests.retain(|request| request.at > tx.now - DAY_US);
-    let used = requests.iter().filter(|request| request.owner == *owner).count();
-    if used >= MailRequest::MAX_PER_DAY {
-        return Rejection::TooManyMailRequests.refuse(&[&MailRequest::MAX_PER_DAY]);
-    }
     requests.push(MailRequest { owner: *owner, at: tx.now });
     tx.put::<MailRequests>(tenant, &requests)?;
     Ok(())
@@ -118,7 +130,11 @@ fn set(
         return Rejection::TooManyMailings.refuse(&[&Mailing::MAX_PER_TENANT]);
     }
     let same_schedule = old.as_ref().filter(|old| old.schedule == schedule);
-    let served_until = same_schedule.map_or(tx.now, |old| old.served_until);
+    let served_until = match same_schedule {
+        Some(old) => old.served_until,
+        // Otherwise, moving a schedule to the next minute would avoid the limit.
+        None => next_request_at(tx, key)?,
+    };
     let mut round = old.and_then(|old| old.round);
     if let Some(round) = &mut round {
         round.deliveries.retain(|(recipient, _)| recipients.contains(recipient));

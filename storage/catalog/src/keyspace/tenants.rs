@@ -101,7 +101,7 @@ spaces! {
         }),
     }
 
-    /// The recent requests to send a report by e-mail at once.
+    /// The recent rounds that count towards their owner's limit.
     MailRequests = 0xe2 "mail_requests": TenantId => Vec<MailRequest> {
         since: Version2, wakes: Nobody, owner: tenant(Erased),
         times: Some(|t, _, v| t.past(v.iter_mut().map(|request| &mut request.at))),

@@ -109,7 +109,7 @@ impl Mailing {
     pub const MAX_PER_TENANT: usize = 100;
 }
 
-/// A request to send a mailing outside its schedule.
+/// A round that its owner caused: on request, or by a schedule that was set less than a day before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MailRequest {
     /// The mailing's owner.
