@@ -36,6 +36,7 @@ mod pages;
 mod push;
 mod retries;
 mod run_index;
+mod saved_names;
 mod service;
 mod sql;
 mod subject;

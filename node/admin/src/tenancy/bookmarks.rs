@@ -15,6 +15,7 @@ use tonic::Request;
 use crate::access::{Caller, not_found};
 use crate::base::Base;
 use crate::pages::page;
+use crate::saved_names;
 
 const MAX_NAME_CHARACTERS: usize = 100;
 pub(super) const MAX_ADDRESS_BYTES: usize = 32 << 10;
@@ -57,13 +58,13 @@ impl BookmarkHandler {
     ) -> Result<pb::Bookmark, Error> {
         let caller = self.base.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let r = request.into_inner();
-        let new =
-            Bookmark { name: r.name.trim().to_owned(), address: r.address, is_pinned: r.pinned };
+        let name = r.name.trim().to_owned();
+        let new = Bookmark { name, address: r.address, is_pinned: r.pinned, ..Bookmark::default() };
         check_bookmark(&new)?;
         let old = self.own_bookmarks(&caller)?.into_iter().find(|(_, old)| old.name == new.name);
-        let key = match old {
-            Some((key, _)) if r.replace => key,
-            _ => new_key(&caller),
+        let (key, new) = match old {
+            Some((key, old)) if r.replace => (key, saved_names::replacing(Some(&old), new)),
+            _ => (new_key(&caller), new),
         };
         let expected = Resource::Bookmark(key.clone()).at(&r.etag);
         self.base
@@ -135,6 +136,7 @@ impl BookmarkHandler {
 
 fn describe(key: &BookmarkKey, bookmark: Bookmark, owner: &str) -> pb::Bookmark {
     let etag = bookmark.etag();
-    let Bookmark { name, address, is_pinned: pinned } = bookmark;
-    pb::Bookmark { id: id_of(key), name, address, pinned, owner: owner.to_owned(), etag }
+    let Bookmark { name, address, is_pinned: pinned, renames } = bookmark;
+    let problem = saved_names::problem(&address, &renames).unwrap_or_default();
+    pb::Bookmark { id: id_of(key), name, address, pinned, owner: owner.to_owned(), problem, etag }
 }

@@ -6,7 +6,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::{Bookmarks, Watches};
-use lakewright_catalog::records::{Bookmark, BookmarkKey};
+use lakewright_catalog::records::{Bookmark, BookmarkKey, NameMove};
 use lakewright_metrics::report::{self, Block, Headline, PackReport, Report, Saved};
 use lakewright_metrics::{Definitions, SCHEMA, TableModelName};
 use lakewright_proto::{Error, ErrorCode, Layer, invalid, pages};
@@ -20,6 +20,7 @@ use crate::access::{Caller, not_found};
 use crate::answers::{Answers, ReportHandler, Subject, off_thread};
 use crate::follow::Responses;
 use crate::pages::page;
+use crate::saved_names;
 
 /// Where a report is defined.
 pub(crate) enum Source {
@@ -47,6 +48,14 @@ impl Found {
         match &self.source {
             Source::Pack(pack_report) => pack_report.name.clone(),
             Source::User(key, _) => id_of(key),
+        }
+    }
+
+    /// Returns the renames that may have made blocks outdated.
+    pub(super) fn renames(&self) -> &[NameMove] {
+        match &self.source {
+            Source::Pack(_) => &[],
+            Source::User(_, bookmark) => &bookmark.renames,
         }
     }
 
@@ -113,6 +122,9 @@ impl Reader {
             let message = "you do not have access to its data; ask an administrator".to_owned();
             return Some(pb::ReportGap { message, denied: true, ..gap });
         }
+        if let Some(outdated) = saved_names::gap(at, block, stored.renames()) {
+            return Some(outdated);
+        }
         let first = block.metrics.first().map_or("", String::as_str);
         let definitions = match self.session.definitions_for(first) {
             Ok(definitions) => definitions,
@@ -141,13 +153,17 @@ pub(super) fn of_pack(session: &QuerySession, name: &str) -> Result<Option<Arc<R
 
 /// Returns the report with an ID if it is a pack's or the user's own. Another owner could change
 /// theirs to send what only the watcher may read.
-pub(super) fn watchable(answers: &Answers, id: &str) -> Result<Arc<Report>, Error> {
+pub(super) fn watchable(
+    answers: &Answers,
+    id: &str,
+) -> Result<(Arc<Report>, Vec<NameMove>), Error> {
     if let Some(report) = of_pack(answers.session(), id)? {
-        return Ok(report);
+        return Ok((report, Vec::new()));
     }
     let (handler, caller) = answers.asker();
     let stored = handler.user_reports(caller, false)?.into_iter().find(|stored| stored.id() == id);
-    Ok(stored.ok_or_else(|| not_found(format_args!("report {id:?}")))?.report)
+    let stored = stored.ok_or_else(|| not_found(format_args!("report {id:?}")))?;
+    Ok((Arc::clone(&stored.report), stored.renames().to_vec()))
 }
 
 /// Returns the saved item that stores a report.
@@ -160,7 +176,7 @@ pub(crate) fn bookmark_of(report: Report) -> Result<Bookmark, Error> {
     }
     // What cannot be read again must not be stored.
     Saved::parse(&address)?;
-    Ok(Bookmark { name, address, is_pinned: false })
+    Ok(Bookmark { name, address, ..Bookmark::default() })
 }
 
 /// Fails if a block names what does not exist, or what its author may not read.
@@ -295,6 +311,8 @@ impl ReportHandler {
                 checked.map_err(|e| Error { message: block.fault(&e.message), ..e })?;
             }
         }
+        let replaced = self.base.services().catalog.view().get::<Bookmarks>(&key)?;
+        let new = saved_names::replacing(replaced.as_ref(), new);
         let watch = self.base.services().catalog.view().get::<Watches>(&key)?;
         let by = &caller.principal;
         let expected = Resource::Bookmark(key.clone()).at(&r.etag);

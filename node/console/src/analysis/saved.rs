@@ -6,6 +6,7 @@ use askama::Template;
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::OVER_TIME;
 use lakewright_proto::Action;
+use tonic::Code;
 
 use super::result::script::Script;
 use super::{page, sql};
@@ -179,6 +180,9 @@ fn is_ungrouped(address: &str) -> bool {
 /// Runs an item with the reader's rights, on the page where it was made.
 pub(super) async fn result(cx: Context) -> Result<Response> {
     let item = cx.admin().get_bookmark(named(&cx)).await?.into_inner();
+    if !item.problem.is_empty() {
+        return Err(Error::new(Code::FailedPrecondition, item.problem));
+    }
     match item.address.strip_prefix("/sql?") {
         Some(query) => Box::pin(sql::run_saved(&cx, &Params::parse(query.as_bytes()))).await,
         // Its watch reads it over time, whatever the metric's default grouping has become.

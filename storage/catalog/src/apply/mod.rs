@@ -11,6 +11,7 @@ mod anomalies;
 mod appended;
 mod archive;
 pub(super) mod audit;
+mod bookmark_renames;
 mod bookmarks;
 mod changes;
 mod claims;

@@ -198,6 +198,15 @@ pub(super) fn replace_columns(
             rename_in_events(tx, &table, was.name(), field.name())?;
         }
     }
+    if table.buckets > 0 {
+        let relation = SqlName::table("silver", &table.name);
+        let mut moves = Vec::from_iter(new.fields().iter().filter_map(|field| {
+            let was = old.field(source_of(&old, &new, field)?);
+            Some(NameMove { from: relation.column(was.name()), to: relation.column(field.name()) })
+        }));
+        moves.retain(|moved| moved.from != moved.to);
+        super::bookmark_renames::note(tx, table.tenant_id, &moves)?;
+    }
     let since = if has_added { 0 } else { since };
     let schema_ipc = std::mem::replace(&mut table.schema_ipc, spec.schema_ipc.clone());
     let event = TableEvent::Altered { version: tx.version, schema_ipc, unknown, since };

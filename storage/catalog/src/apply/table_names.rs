@@ -8,7 +8,7 @@ use crate::keyspace::{
     TableIds, TableQuality, Tables,
 };
 use crate::reads::lake::renamed::Renamed;
-use crate::records::{GoldBuild, Publication, Renaming, Table, TableName};
+use crate::records::{GoldBuild, NameMove, Publication, Renaming, SqlName, Table, TableName};
 use crate::state::transaction::{ApplyError, Tx, refuse};
 use crate::state::view::Read as _;
 
@@ -48,6 +48,8 @@ pub(super) fn rename_table(tx: &mut Tx<'_>, id: TableId, to: &str) -> Done {
         rename(tx, changes, &format!("{to}__changes"))?;
     }
     follow_in_indexes(tx, &table, to)?;
+    let [old, new] = [table.name.as_str(), to].map(|name| SqlName::table("silver", name));
+    super::bookmark_renames::note(tx, table.tenant_id, &[NameMove { from: old, to: new }])?;
     remember(tx, table.tenant_id, Renamed::Table(id), &table.name)
 }
 

@@ -23,6 +23,7 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
         packs::pin_pack(tx, c.tenant, &pack.hash, &[])?;
     }
     grants::follow_commit(tx, c, rules)?;
+    super::bookmark_renames::note_commit(tx, c)?;
     if let Some(records) = &c.records {
         sql_records::store(tx, c.tenant, records)?;
     }

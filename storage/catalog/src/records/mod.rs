@@ -43,7 +43,7 @@ mod usage;
 mod webhook;
 
 pub use audit_days::{AuditDay, AuditTally};
-pub use bookmark::{Bookmark, BookmarkKey, Watch, WatchState};
+pub use bookmark::{Bookmark, BookmarkKey, NameMove, SqlName, Watch, WatchState};
 pub use clock::{CLOCK_JUMPED, CLOCK_SETTLED, ClockJump};
 pub(crate) use cluster::serde_bytes_vec as bytes;
 pub use cluster::{

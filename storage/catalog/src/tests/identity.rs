@@ -57,7 +57,7 @@ fn set_address(email: &str) -> Command {
 }
 
 fn bookmark() -> Bookmark {
-    Bookmark { name: "n".into(), address: "/sql?q=1".into(), is_pinned: true }
+    Bookmark { name: "n".into(), address: "/sql?q=1".into(), is_pinned: true, renames: vec![] }
 }
 
 fn save() -> Command {

@@ -90,7 +90,7 @@ fn scheduled() -> World {
         former_emails: Vec::new(),
     }));
     let address = "/report?name=r".to_owned();
-    let item = Bookmark { name: "r".to_owned(), address, is_pinned: false };
+    let item = Bookmark { name: "r".to_owned(), address, ..Bookmark::default() };
     w.done(Command::SetBookmark(key(), Some(item)));
     w.done(mail(MailCommand::Set(key(), SCHEDULE, vec![outside("a"), outside("b")])));
     w
@@ -149,6 +149,32 @@ fn requests_to_send_at_once_are_limited_per_owner_and_day() {
     assert_eq!(stored(&w).round, None);
     w.now += lakewright_proto::time::DAY_US;
     send_anew(&mut w).unwrap();
+}
+
+#[test]
+fn moving_a_schedule_counts_towards_the_limit() {
+    const MINUTE_US: i64 = 60_000_000;
+    let mut w = scheduled();
+    let moved = |w: &mut World, minute: u8| {
+        let schedule = MailSchedule { minute, ..SCHEDULE };
+        w.done(mail(MailCommand::Set(key(), schedule, vec![outside("a")])));
+        w.now += MINUTE_US;
+        let earlier = stored(w).round;
+        w.done(mail(MailCommand::Start(key(), w.now)));
+        let is_started = stored(w).round != earlier;
+        if is_started {
+            w.done(advance(w, "a", MailOutcome::Waiting, MailStep::Become(MailOutcome::Sent)));
+        }
+        is_started
+    };
+    let started = (1..40).filter(|minute| moved(&mut w, *minute)).count();
+    assert_eq!(started, MailRequest::MAX_PER_DAY);
+    let refused = w.propose(mail(MailCommand::SendNow(key()))).unwrap_err();
+    assert_eq!(refused.code, ErrorCode::ResourceExhausted);
+    w.done(mail(MailCommand::Delete(key())));
+    assert!(!moved(&mut w, 40));
+    w.now += lakewright_proto::time::DAY_US;
+    assert!(moved(&mut w, 41));
 }
 
 #[test]

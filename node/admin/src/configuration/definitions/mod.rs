@@ -12,22 +12,24 @@ mod tables;
 mod views;
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Tenants;
-use lakewright_catalog::records::{AccessRules, policy_title};
+use lakewright_catalog::records::{AccessRules, SqlName, policy_title};
 use lakewright_marts::{Proposal, check};
 use lakewright_proto::{Error, boxed, invalid};
-use lakewright_query::QuerySession;
 use lakewright_query::tables::{Draft, TableChanges, TableDeclarations};
 use lakewright_query::views::{Declarations, ViewChange, Views};
+use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_server::auth::Action;
 
 use self::packs::PackStep;
 use super::change::{AccessChange, Change, Context};
 use super::files::Files;
+use crate::data::alter::saved_items;
 
 const PACK: &str = "pack";
 
@@ -86,6 +88,7 @@ pub(super) async fn plan(cx: Context<'_>, files: &mut Files) -> Result<Planned, 
         review(cx, &proposal, &mut packs).await?;
         pinned = proposal.session(cx.handler.base.engine())?.packs()?;
         packs::require_distinct_tables(&pinned, &packs)?;
+        review_saved_items(cx, &pinned, &mut packs)?;
     }
     let indexes = pinned.iter().flat_map(|loaded| loaded.pack.search());
     let vector_indexes =
@@ -172,6 +175,40 @@ async fn review(cx: Context<'_>, proposal: &Proposal, packs: &mut [PackStep]) ->
         step.require_fit(cx).await?;
     }
     Ok(())
+}
+
+/// Fails if a report of the packs that will be `pinned` keeps a name that is given up. The items of
+/// users are only counted: no files may declare them, and a plan is printed in the log of a CI job.
+fn review_saved_items(
+    cx: Context<'_>,
+    pinned: &[Arc<LoadedPack>],
+    packs: &mut [PackStep],
+) -> Result<(), Error> {
+    let view = cx.handler.base.services().catalog.view();
+    let mut refused = Vec::new();
+    for PackStep { candidate, change, .. } in packs {
+        for rename in candidate.entities.iter().filter_map(|plan| plan.rename.as_ref()) {
+            let old = SqlName::table("silver", &view.table(rename.table)?.name);
+            let new = SqlName::table("silver", &rename.name);
+            let columns = |table: &SqlName| {
+                Vec::from_iter(rename.columns.iter().map(|(column, _)| table.column(column)))
+            };
+            let former = if old == new { columns(&old) } else { vec![old] };
+            // A report may have the new name of the table, and still the old one of a column.
+            let mixed = columns(&new).into_iter().filter(|name| !former.contains(name));
+            for name in former.iter().cloned().chain(mixed) {
+                let reports = saved_items::in_packs(pinned, &name);
+                refused.extend(reports.iter().map(|title| format!("{title}: {name} is renamed")));
+            }
+            for name in &former {
+                let count = saved_items::of_users(&view, cx.caller, name)?.len();
+                change.notes.extend((count > 0).then(|| {
+                    format!("saved items that name {name} fail until they are changed: {count}")
+                }));
+            }
+        }
+    }
+    require_none(refused)
 }
 
 fn require_none(refused: Vec<String>) -> Result<(), Error> {

@@ -17,6 +17,7 @@ use super::is_default;
 use crate::configuration::change::{Change, Context, Phase, Steps};
 use crate::configuration::definitions;
 use crate::configuration::files::{Files, within};
+use crate::saved_names;
 use crate::tenancy::bookmarks::{check_bookmark, id_of, new_key};
 use crate::tenancy::reports;
 use crate::tenancy::watches::mail::{Directory, is_report, schedule};
@@ -278,15 +279,19 @@ pub(crate) async fn plan<'a>(
                     false => cx.handler.base.session_of(cx.caller, None)?,
                 };
             let (address, watch) = checkable(&bookmark.address, watch, &reports).map_err(fault)?;
+            let item = Bookmark { address, ..Bookmark::default() };
             let checked =
-                watches::check_question(&cx.handler.watches, cx.caller, session, &address, &watch);
+                watches::check_question(&cx.handler.watches, cx.caller, session, &item, &watch);
             checked.await.map_err(fault)?;
         }
         let sets_watch = !keeps_watch && (watch.is_some() || old.is_some());
-        let save = Command::SetBookmark(key.clone(), Some(bookmark));
-        let rehearsed = save.clone();
+        let rehearsed = Command::SetBookmark(key.clone(), Some(bookmark.clone()));
         steps.add(Phase::After, change, async move {
             let by = &cx.caller.principal;
+            // An earlier step may have renamed what the item reads.
+            let replaced = cx.handler.base.services().catalog.view().get::<Bookmarks>(&key)?;
+            let bookmark = saved_names::replacing(replaced.as_ref(), bookmark);
+            let save = Command::SetBookmark(key.clone(), Some(bookmark));
             cx.handler.base.propose(by, "", save).await?;
             if sets_watch {
                 cx.handler.base.propose(by, "", Command::SetWatch(key.clone(), watch)).await?;
@@ -350,7 +355,8 @@ fn of_page(
     }
     let query = serde_urlencoded::to_string(pairs).map_err(|e| invalid(e.to_string()))?;
     let address = format!("/{}?{query}", new.page);
-    let mut bookmark = Bookmark { name: name.to_owned(), address, is_pinned: new.pinned };
+    let mut bookmark =
+        Bookmark { name: name.to_owned(), address, is_pinned: new.pinned, ..Bookmark::default() };
     let asked = describe(&bookmark, None, None, reports);
     // Another encoding of the same address is no change.
     if let Some(old) =

@@ -10,7 +10,7 @@ use lakewright_api::admin as pb;
 use lakewright_api::admin::alter_table_request::Change;
 use lakewright_catalog::command::TableChange;
 use lakewright_catalog::keyspace::SubjectErasures;
-use lakewright_catalog::records::{OperationKind, Table, TermScope};
+use lakewright_catalog::records::{OperationKind, SqlName, Table, TermScope};
 use lakewright_proto::Error;
 use lakewright_query::LoadedPack;
 use lakewright_storage::pack::{EntityChange, OF_RECORD};
@@ -115,7 +115,8 @@ impl AlterHandler {
         let pack = LoadedPack::new(parsed?, edit.files.clone());
         let mut broken = Box::pin(self.broken_by(table, &readers, &pack)).await?;
         if matches!(change, Change::RenameColumn(_)) {
-            broken.extend(Box::pin(self.saved_items_using(caller, table, name, &pack)).await?);
+            let column = SqlName::table("silver", &table.name).column(name);
+            broken.extend(self.saved_items(caller, &column)?);
         }
         refuse_broken(&shown, &broken)?;
         dependents.extend(readers.names());

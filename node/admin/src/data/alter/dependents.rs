@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use lakewright_catalog::records::{BoundNames, Table};
+use lakewright_catalog::records::{BoundNames, SqlName, Table};
 use lakewright_marts::{Candidate, Proposal, check};
 use lakewright_proto::Error;
 use lakewright_query::LoadedPack;
@@ -11,8 +11,7 @@ use lakewright_query::marts::VIEWS;
 use lakewright_query::views::{Views, base};
 use lakewright_storage::pack::Mart;
 
-use super::saved_items::{self, SavedItem};
-use super::{AlterHandler, Target, conflict};
+use super::{AlterHandler, Target, conflict, saved_items};
 use crate::access::Caller;
 
 /// The readers of a table, direct or not.
@@ -109,43 +108,15 @@ impl AlterHandler {
         })
     }
 
-    /// Returns the saved questions and the reports that name a table.
+    /// Returns the reports and the saved questions that use a name, as far as the caller may know.
     pub(super) fn saved_items(
         &self,
         caller: &Caller,
-        table: &Table,
-    ) -> Result<Vec<SavedItem>, Error> {
-        let pinned = self.base.engine().packs(table.tenant_id)?;
-        let view = self.base.services().catalog.view();
-        saved_items::naming(&view, table, &pinned, caller.principal.user_id)
-    }
-
-    /// Returns the saved questions and the reports that need a column which a new pack version lacks.
-    pub(super) async fn saved_items_using(
-        &self,
-        caller: &Caller,
-        table: &Table,
-        column: &str,
-        new: &Arc<LoadedPack>,
+        name: &SqlName,
     ) -> Result<Vec<String>, Error> {
-        let items = self.saved_items(caller, table)?;
-        if items.is_empty() {
-            return Ok(Vec::new());
-        }
-        let tenant = table.tenant_id;
-        let proposal = Proposal::of(tenant, &Candidate::new(self.base.services(), tenant, new)?);
-        let before = self.base.engine().session_without(tenant, None, &[])?;
-        let after = proposal.session(self.base.engine())?.without_restrictions()?;
-        let mut users = Vec::new();
-        for item in items {
-            for probe in item.probes(column) {
-                if after.plan(&probe).await.is_err() && before.plan(&probe).await.is_ok() {
-                    users.push(item.title);
-                    break;
-                }
-            }
-        }
-        Ok(users)
+        let mut titles = saved_items::in_packs(&self.base.engine().packs(caller.tenant.id)?, name);
+        titles.extend(saved_items::of_users(&self.base.services().catalog.view(), caller, name)?);
+        Ok(titles)
     }
 
     /// Plans the readers against a new pack version, and returns those that fail, with the cause.

@@ -3,7 +3,7 @@
 mod columns;
 mod dependents;
 pub(crate) mod family;
-mod saved_items;
+pub(crate) mod saved_items;
 pub(crate) mod tables;
 mod values;
 

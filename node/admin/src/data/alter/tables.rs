@@ -12,7 +12,7 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, PackSwap, PinViews, Requester, TableChange};
 use lakewright_catalog::keyspace::{Connectors, OpenRuns, PackPins, Schedules, Sinks};
 use lakewright_catalog::records::{
-    self, Connector, ConnectorStatus, OperationKind, PackFile, Table,
+    self, Connector, ConnectorStatus, OperationKind, PackFile, SqlName, Table,
 };
 use lakewright_proto::{CommitSeq, Error, ErrorCode, TenantId};
 use lakewright_storage::pack::Pack;
@@ -254,7 +254,7 @@ impl AlterHandler {
         }
         let change = format!("rename table {old}");
         let readers = Box::pin(self.readers_of(&target)).await?;
-        let saved = self.saved_items(caller, table)?.into_iter().map(|item| item.title).collect();
+        let saved = self.saved_items(caller, &SqlName::table("silver", old))?;
         refuse_broken(&change, &[readers.names(), readers.own_policies, saved].concat())?;
         let files = alter::rename_table(&target.pack.files, &table.subject, new)?;
         let (current, _) = plan_for(self.base.services(), tenant, &target.pack.pack)?;

@@ -181,7 +181,7 @@ impl WatchJob {
             return Ok(None);
         }
         let answers = Answers::unlogged(&self.handler.reports, &owner, session.clone())?;
-        let reading = Reading::at(&answers, &bookmark.address, watch).await?;
+        let reading = Reading::at(&answers, bookmark, watch).await?;
         let due = match reading.crossing(watch).filter(|crossing| crossing.hash != state.crossed) {
             Some(Crossing { hash, message }) => {
                 Due { message, state: WatchState { crossed: hash, ..state } }

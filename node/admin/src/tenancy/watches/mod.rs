@@ -82,12 +82,10 @@ pub(crate) async fn check_question(
     handler: &WatchHandler,
     caller: &Caller,
     session: QuerySession,
-    address: &str,
+    item: &Bookmark,
     watch: &Watch,
 ) -> Result<(), Error> {
-    Reading::at(&Answers::unlogged(&handler.reports, caller, session)?, address, watch)
-        .await
-        .map(drop)
+    Reading::at(&Answers::unlogged(&handler.reports, caller, session)?, item, watch).await.map(drop)
 }
 
 /// The saved item that holds a watch.
@@ -143,7 +141,7 @@ impl WatchHandler {
                 self.base.services().catalog.require(Feature::Version2)?;
             }
             let session = self.base.session_of(&caller, None)?;
-            check_question(self, &caller, session, &bookmark.address, watch).await?;
+            check_question(self, &caller, session, &bookmark, watch).await?;
         }
         let by = &caller.principal;
         let expected = Resource::Watch(key.clone()).at(&r.etag);
@@ -212,8 +210,9 @@ impl WatchHandler {
             parsed.is_some_and(|parsed| parsed.address().is_ok_and(|text| text == address))
         };
         let existing = self.base.items_of(caller)?.into_iter().find(|(_, item)| is_same(item));
-        let (key, bookmark) = existing
-            .unwrap_or_else(|| (new_key(caller), Bookmark { name, address, is_pinned: false }));
+        let (key, bookmark) = existing.unwrap_or_else(|| {
+            (new_key(caller), Bookmark { name, address, ..Bookmark::default() })
+        });
         Ok(Watched { key, bookmark, is_reference: true, report })
     }
 

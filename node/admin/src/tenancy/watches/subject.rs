@@ -1,10 +1,9 @@
 //! Reads what a watch is about: a saved question, all figures of a report, or one of them.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::records::Watch;
+use lakewright_catalog::records::{Bookmark, NameMove, Watch};
 use lakewright_metrics::report::{Report, Saved, Show};
 use lakewright_proto::{Error, boxed, invalid};
 use lakewright_query::QuerySession;
@@ -13,6 +12,7 @@ use lakewright_reports::task::{Done, Task};
 use super::figures::Figures;
 use super::messages::{Crossing, report_digest};
 use crate::answers::Answers;
+use crate::saved_names;
 use crate::tenancy::reports;
 
 /// The current figures of a watch.
@@ -25,8 +25,16 @@ pub(super) enum Reading {
 
 /// Answers the blocks of a report that are figures, or the one with this title.
 #[boxed]
-async fn run(answers: &Answers, report: &Report, only: Option<&str>) -> Result<Vec<Done>, Error> {
-    let mut tasks = Task::all(&pb::Report::default(), report, &report.selection());
+async fn run(
+    answers: &Answers,
+    report: &Report,
+    renames: &[NameMove],
+    only: Option<&str>,
+) -> Result<Vec<Done>, Error> {
+    let blocks = report.blocks.iter().enumerate();
+    let gaps = blocks.filter_map(|(at, block)| saved_names::gap(at, block, renames)).collect();
+    let stored = pb::Report { gaps, ..Default::default() };
+    let mut tasks = Task::all(&stored, report, &report.selection());
     tasks.retain(|task| task.block.show == Show::Figure);
     if tasks.is_empty() {
         return Err(invalid("only a report that has a block with `show: figure` can be watched"));
@@ -43,12 +51,16 @@ async fn run(answers: &Answers, report: &Report, only: Option<&str>) -> Result<V
 }
 
 impl Reading {
-    /// Reads the saved item at an address. A report fails only if none of its figures is answered.
+    /// Reads a saved item. A report fails only if none of its figures is answered.
     #[boxed]
-    pub async fn at(answers: &Answers, address: &str, watch: &Watch) -> Result<Self, Error> {
-        let (report, figure): (Arc<Report>, _) = match Saved::parse(address)? {
+    pub async fn at(answers: &Answers, item: &Bookmark, watch: &Watch) -> Result<Self, Error> {
+        let address = item.address.as_str();
+        if let Some(problem) = saved_names::problem(address, &item.renames) {
+            return Err(invalid(problem));
+        }
+        let ((report, renames), figure) = match Saved::parse(address)? {
             None => return Ok(Self::One(Box::new(Figures::at(answers, address, watch).await?))),
-            Some(Saved::Own(report)) => (report, None),
+            Some(Saved::Own(report)) => ((report, item.renames.clone()), None),
             Some(Saved::OfPack(name)) => (reports::watchable(answers, &name)?, None),
             Some(Saved::Figure { report, title }) => {
                 (reports::watchable(answers, &report)?, Some(title))
@@ -64,7 +76,7 @@ impl Reading {
         }
         let mut blocks = Vec::new();
         let mut error = None;
-        for done in run(answers, &report, figure.as_deref()).await? {
+        for done in run(answers, &report, &renames, figure.as_deref()).await? {
             let figures = Figures::of_block(answers, &report.title, &done, watch);
             if figure.is_some() {
                 return Ok(Self::One(Box::new(figures?)));
