@@ -152,7 +152,8 @@ RawMart:
     grain: The columns that uniquely identify a row.
     columns: Descriptions by column name.
     debounce_seconds: Time to wait for more changes before a build. Defaults to 5.
-    notice: For a check, the text that readers of the checked marts get while it has rows. It then raises no alert.
+    notice: For a check, the text that readers of the checked marts get while it has rows.
+    alert: Whether a check raises an alert. By default, only one without a `notice` does.
     freshness_seconds: How long the mart can be out of date without a [notice](../guides/marts.md#notices).
     lock: Makes closings [store its rows](../guides/month-end.md#lock-your-own-mart).
 Lock:
@@ -220,5 +221,5 @@ SettingType:
   keys:
     min: The least whole number that is accepted.
     max: The greatest whole number that is accepted.
-    format: Accepts a `date` or a `currency` code.
+    format: Accepts a `date` or a `currency` code of ISO 4217.
     choices: Further values that are accepted.
