@@ -314,6 +314,19 @@ def test_a_check_warns_readers_while_it_has_rows(node: Node) -> None:
     assert "must name other marts" in shop.refusal(ENTITIES, {"negative": negative})
 
 
+def test_a_notice_replaces_the_alert_unless_the_check_asks_for_both(node: Node) -> None:
+    negative = "SELECT region FROM regions WHERE n < 0"
+    quiet = mart(negative, checks=["regions"], notice="a total is doubtful")
+    loud = mart(negative, checks=["regions"], notice="a total is negative", alert=True)
+    shop = Shop(node, regions=mart(BY_REGION), quiet=quiet, loud=loud)
+    shop.read(sales(a=("x", -1)))
+    shop.settle()
+    assert "a total is negative; see gold.loud" in notices(shop, "SELECT * FROM regions")
+    alerts = "SELECT message FROM system.alerts WHERE kind = 'mart_check_failed'"
+    wait_until("the alert is raised", lambda: shop.sql(alerts))
+    assert shop.sql(alerts) == [("a total is negative; violations in gold.loud: 1",)]
+
+
 def test_settings_survive_new_versions_and_a_printed_pack(node: Node) -> None:
     shop, pack = Shop(node), "pack: tuned\nsettings: {factor: 1, regions: [x]}"
     query = "SELECT sum(n) * ${factor} AS n FROM sale WHERE region IN (${regions})"

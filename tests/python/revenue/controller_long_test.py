@@ -233,3 +233,55 @@ def test_sql_tables_and_views_of_other_tables_are_read_live(node: Node) -> None:
     node.cli(*cell, f"month={JAN}", "agreement_id=1", timeout=600)
     with pytest.raises(Exception, match="depends on gold.deals"):
         node.sql("ALTER TABLE deals DROP COLUMN note")
+
+
+def test_an_amount_in_dollars_takes_no_other_currency(node: Node) -> None:
+    def results() -> tuple[list[Any], list[Any], list[Any]]:
+        node.cli("mart", "rebuild", "journal_checks", timeout=600)
+        events = "SELECT source_id, counter_account, currency, amount FROM invoice_events"
+        return (
+            node.sql("SELECT subject FROM journal_checks WHERE rule = 'other_currency' ORDER BY 1"),
+            node.sql(f"{events} WHERE entry IN ('invoice', 'credit', 'payment') ORDER BY 1"),
+            node.sql("SELECT currency, value FROM contract_records WHERE contract_id = 'changed'"),
+        )
+
+    seller = Seller(node)
+    contracts = ("us,", "canada,CAD", "europe,EUR", "changed,EUR")
+    header = "contract_id,currency,customer_id,start_date,value"
+    seller.load("direct_contract", header, *(f"{row},acme,2026-01-01,900" for row in contracts))
+    header = "contract_id,customer_id,start_date,value"
+    seller.load("direct_contract", header, "changed,acme,2026-01-01,$800")
+    seller.load(
+        "direct_invoice",
+        "invoice_id,line,contract_id,corrects,invoice_date,amount,tax",
+        "i-us,,us,,2026-01-01,$500,",
+        "i-canada,1,canada,,2026-01-01,$600,",
+        "i-canada,2,canada,,2026-01-01,-$100,",
+        "i-plain,,europe,,2026-01-01,500,",
+        "x-amount,,europe,,2026-01-01,$500,",
+        "x-credit,,,i-plain,2026-01-02,-$50,",
+        "x-discount,1,europe,,2026-01-01,500,",
+        "x-discount,2,europe,,2026-01-01,-$50,",
+        "x-follows,,,x-amount,2026-01-02,-20,",
+        "x-tax,,europe,,2026-01-01,500,$95",
+    )
+    payments = ("p-canada,i-canada,2026-02-01,$500", "p-europe,i-plain,2026-02-01,$500")
+    seller.load("direct_payment", "payment_id,invoice_id,paid_on,amount", *payments)
+    held = ["changed", "p-europe", "x-amount", "x-credit", "x-discount", "x-follows", "x-tax"]
+    booked = [
+        ("i-canada", "deferred_revenue", "CAD", 500),
+        ("i-plain", "deferred_revenue", "EUR", 500),
+        ("i-us", "deferred_revenue", "USD", 500),
+        ("p-canada", "receivables", "CAD", 500),
+        ("p-europe", "suspense", "USD", 500),
+    ]
+    assert results() == ([(subject,) for subject in held], booked, [("EUR", None)])
+
+    header = "invoice_id,contract_id,invoice_date,amount,currency"
+    seller.load("direct_invoice", header, "x-amount,europe,2026-01-01,$500,USD")
+    held = ["changed", "p-europe", "x-credit", "x-discount", "x-tax"]
+    booked += [
+        ("x-amount", "deferred_revenue", "USD", 500),
+        ("x-follows", "deferred_revenue", "USD", -20),
+    ]
+    assert results() == ([(subject,) for subject in held], booked, [("EUR", None)])

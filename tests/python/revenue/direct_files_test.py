@@ -7,7 +7,8 @@ from decimal import Decimal
 
 import openpyxl
 import pytest
-from lake import INGEST_PACK, Node
+from euro_workbooks import WORKBOOKS
+from lake import INGEST_PACK, Node, run_id
 
 HEADER = "invoice_id,customer_id,invoice_date,amount,currency"
 
@@ -49,6 +50,8 @@ def test_spellings_give_the_same_row(seller: Node, text: str) -> None:
     [
         ("invoice_id,customer_id,invoice_date,amount\nX,a,2026-01-31,€500", "amount is €500, but"),
         (f"{HEADER}\nX,a,2026-01-31,£500,EUR", "the column currency does not name that currency"),
+        (f'{HEADER}\nX,a,2026-01-31,€500," "', "amount is €500, but"),
+        (f"{HEADER}\nX,a,2026-01-31,500 kr,", "amount is 500 kr, but"),
         (f"{HEADER},Tax\nX,a,2026-01-31,500,,€95", "tax is €95, but"),
         (f"{HEADER}\nX,a,31.01.2026,1.200,EUR", "may separate thousands"),
         (f"{HEADER}\nX,a,31.01.2026,12.500 €,EUR", "may separate thousands"),
@@ -79,9 +82,49 @@ def test_the_format_of_a_cell_names_its_currency(seller: Node) -> None:
     assert sorted(seller.sql(stored)) == [(-12, "EUR"), (1201, "EUR")], printed
 
 
+@pytest.mark.parametrize("name", WORKBOOKS)
+def test_a_load_sees_the_currency_of_every_kind_of_workbook(seller: Node, name: str) -> None:
+    (file := seller.dir / name).write_bytes(WORKBOOKS[name]())
+    done = seller.cli("load", str(file), "--name", "direct_invoice", check=False)
+    assert "the column currency does not name that currency" in done.stdout + done.stderr
+    assert seller.sql("SELECT 1 FROM direct_invoice WHERE invoice_id LIKE '%-unstated'") == []
+
+
+def test_a_watched_folder_sees_the_currency_of_every_kind_of_workbook(seller: Node) -> None:
+    (folder := seller.dir / "invoices").mkdir()
+    for name, write in WORKBOOKS.items():
+        (folder / name).write_bytes(write())
+    token = seller.tenant("direct-folder")
+    config = json.dumps({"url": str(folder), "stream": "direct_invoice"})
+    seller.cli("pack", "load", str(INGEST_PACK), "--pin", token=token)
+    create = ("connector", "create", "--name", "bills", "--kind", "files", "--config", config)
+    seller.cli(*create, token=token)
+    seller.settled(run_id(seller.cli("run", "start", "bills", token=token).stdout), "direct-folder")
+    stated = sorted(f"{name.split('.')[0]}-stated" for name in WORKBOOKS)
+    stored = seller.sql("SELECT invoice_id, amount, currency FROM direct_invoice", token=token)
+    assert sorted(stored) == [(number, Decimal("1200.50"), "EUR") for number in stated]
+    causes = seller.sql("SELECT detail FROM system.dead_letters", token=token)
+    assert ["does not name that currency" in detail for (detail,) in causes] == [True] * len(stated)
+
+
 def test_a_manual_entry_is_in_dollars(seller: Node) -> None:
     header = "Entry ID,Day,Debit Account,Credit Account,Amount,Reason"
     printed = load(seller, f"{header}\nM-1,2026-01-31,fees,bank,€5,Charges", "manual_entry")
     assert "it must be in USD" in printed
     load(seller, f"{header}\nM-2,2026-01-31,fees,bank,$5,Charges", "manual_entry")
     assert seller.sql("SELECT entry_id, amount FROM manual_entry") == [("M-2", 5)]
+
+
+def test_a_setting_must_name_a_currency(seller: Node) -> None:
+    (pack := seller.dir / "priced").mkdir()
+    (pack / "entities.yaml").write_text(
+        "pack: priced\nsettings: {currency: USD}\nentities:\n"
+        "  - {name: Price, table: price, streams: [price], key: {path: $.id},\n"
+        "     fields: [{name: id, type: string, from: $.id}]}\n"
+    )
+    (pack / "setting-types.yaml").write_text("currency: {format: currency}")
+    seller.cli("pack", "load", str(pack), "--pin")
+    seller.cli("pack", "set", "priced", "currency=eur")
+    (pack / "pack.settings.yaml").write_text("currency: EUX")
+    for command in (("set", "priced", "currency=EUX"), ("load", str(pack), "--pin")):
+        assert "code of ISO 4217" in seller.cli("pack", *command, check=False).stderr

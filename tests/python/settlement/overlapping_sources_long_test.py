@@ -196,6 +196,8 @@ def test_finance_decides_differences_and_observers_see_no_names(seller: Seller) 
     assert by_first(seller, DIFFERENCES) == {"twice-2": ("overcharged", 450, 900)}
     alerts = "SELECT subject FROM system.alerts WHERE kind = 'mart_check_failed'"
     wait_until("the alert is raised", lambda: ("fee_checks",) in seller.sql(alerts))
+    home = Site(node).http(seller.token).get("/").text
+    assert "AWS has charged a higher listing fee than expected" in home
 
 
 def test_the_seller_names_the_field_with_the_offer(seller: Seller) -> None:

@@ -182,7 +182,7 @@ def test_violated_identities_are_reported(seller: Seller) -> None:
     ]
     for query in ("SELECT 1 FROM payouts", "SELECT MEASURE(paid_out) FROM metrics.settlement"):
         done = seller.node.cli("sql", query, token=seller.token, as_json=False)
-        assert "settlement_checks" in done.stderr
+        assert "contradict each other; see gold.settlement_checks" in done.stderr
     alerts = "SELECT 1 FROM system.alerts WHERE kind = 'mart_check_failed'"
     wait_until("the alert is raised", lambda: seller.sql(alerts))
 
