@@ -177,7 +177,6 @@ def test_records_that_a_rebuild_rejects_are_in_the_dead_letters(node):
     assert node.sql(f"SELECT COUNT(*) FROM {TABLE}") == [(6,)]
     strict = PACK.replace("required: [note_id]", "required: [note_id, size]")
     notes.load(strict)
-    node.cli("table", "rebuild", TABLE)
     notes.rebuilt()
     assert node.sql(f"SELECT COUNT(*) FROM {TABLE}") == [(5,)]
     letters = node.json("deadletter", "list", "--open")
@@ -187,14 +186,14 @@ def test_records_that_a_rebuild_rejects_are_in_the_dead_letters(node):
     (told,) = [a for a in node.json("quality", "alerts") if a["kind"] == "rebuild_rejected"]
     assert "rejected 1 previously accepted records" in told["message"]
     notes.verified()
-    # Once more changes nothing, and the way back is a replay.
+    # Once more changes nothing, and the earlier rule brings the record back.
     node.cli("table", "rebuild", TABLE)
     notes.rebuilt()
     assert len(node.json("deadletter", "list", "--open")) == 2
     notes.load(PACK)
-    (run,) = {x["ingestion_run_id"] for x in letters}
-    node.cli("deadletter", "replay", "--run", run)
     wait_until("the record is back", lambda: node.sql(f"SELECT COUNT(*) FROM {TABLE}") == [(6,)])
+    assert len(node.json("deadletter", "list", "--open")) == 1
+    notes.verified()
 
 
 def test_a_mart_that_cannot_be_built_of_a_pack_is_told_before_it_is_used(node):

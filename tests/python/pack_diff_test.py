@@ -100,7 +100,7 @@ def test_the_diff_says_what_promoting_does(node):
     notes.verified()
 
 
-def test_a_rule_alone_judges_from_now_on_and_the_past_when_asked(node):
+def test_pinning_a_changed_rule_rebuilds_the_table(node):
     notes, _ = landed(node)
     strict = notes.version(PACK.replace("required: [note_id]", "required: [note_id, size]"))
     assert notes.diff(strict)["entities"][0]["rules"] == []
@@ -109,10 +109,10 @@ def test_a_rule_alone_judges_from_now_on_and_the_past_when_asked(node):
     (rule,) = entity["rules"]
     assert (rule["rule"], rule["verdict"], rule["newly"], sorted(rule["newly_keys"])) == ("has_text", "rejected", 2, ["n3", "n70"])
     # The older version of n3 is what is left of it.
-    assert (entity["rebuilt"], entity["vanished"], entity["changed"], entity["rows_after"]) == (False, 1, 1, 59)
+    assert (entity["rebuilt"], entity["vanished"], entity["changed"], entity["rows_after"]) == (True, 1, 1, 59)
     notes.pin(strict)
-    assert node.sql(f"SELECT COUNT(*) FROM {TABLE}") == [(60,)]
-    node.json("table", "rebuild", TABLE)
+    notes.rebuilt()
+    assert node.sql(f"SELECT COUNT(*) FROM {TABLE}") == [(59,)]
     assert changes(node) == [entity["added"], entity["vanished"], entity["changed"]]
 
 
@@ -130,7 +130,7 @@ def test_a_plan_needs_no_stored_version_and_tells_what_it_costs(node):
     (plan,) = node.json("pack", "plan", notes.version(with_author()))
     assert (plan["action"], plan["columns"], plan["rows"], plan["records"]) == ("add_columns", ["author"], 59, 62) and plan["bytes"] > 0
     (rule,) = node.json("pack", "plan", notes.version(PACK.replace("has_text", "has_id")))
-    assert (rule["action"], rule["rules"], rule["records"], rule["bytes"]) == ("nothing", ["+has_id", "-has_text"], 0, 0)
+    assert (rule["action"], rule["rules"], rule["records"]) == ("rebuild", ["+has_id", "-has_text"], 62)
     assert node.json("pack", "list") == packs
     bad = node.cli("pack", "plan", notes.version(PACK.replace("type: int64}", "type: int65}")), check=False)
     assert bad.returncode and "entities.yaml:" in bad.stderr and "int65" in bad.stderr

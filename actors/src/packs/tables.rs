@@ -215,7 +215,11 @@ fn plan_entities(
                 .or_else(|| has_left.then(|| RETURNED.to_owned())),
         };
         let history = history(view, tenant, entity)?;
-        let rebuild = reason.filter(|_| history.records > 0);
+        // All rows can come from a stream that the entity no longer reads.
+        let loses_rows = table.as_ref().is_some_and(|table| {
+            table.rows > 0 && table.streams.iter().any(|stream| !entity.streams().contains(stream))
+        });
+        let rebuild = reason.filter(|_| history.records > 0 || loses_rows);
         let directory = match &table {
             Some(table) => table.directory().to_owned(),
             None => super::naming::directory(view, tenant, entity.table())?,

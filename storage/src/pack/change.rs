@@ -15,7 +15,7 @@ pub struct EntityChange {
     pub changed: Vec<String>,
     /// Other changed settings that affect the resulting rows.
     pub other: Vec<String>,
-    /// Added (`+`), removed (`-`) and changed (`~`) rules. They apply only to future records.
+    /// Added (`+`), removed (`-`) and changed (`~`) rules.
     pub rules: Vec<String>,
     /// Reasons why the change is not allowed.
     pub refused: Vec<String>,
@@ -67,7 +67,7 @@ impl EntityChange {
         other("versions", old.keeps_versions() || !new.keeps_versions());
         other("operation", format!("{:?}", old.operation()) == format!("{:?}", new.operation()));
         other("only", format!("{:?}", old.only()) == format!("{:?}", new.only()));
-        other("streams", new.streams().iter().all(|s| old.streams().contains(s)));
+        other("streams", BTreeSet::from_iter(old.streams()) == BTreeSet::from_iter(new.streams()));
         other("partition", old.partition() == new.partition());
         other("parent", parents.is_none_or(|(old, new)| accepts_alike(old, new)));
         let converts = new.fields().iter().any(|f| matches!(f.source, FieldSource::FirstOf(_)));
@@ -110,6 +110,7 @@ impl EntityChange {
             part("new:", &self.added),
             part("changed:", &self.changed),
             part("other", &self.other),
+            part("rules:", &self.rules),
         ];
         let parts: Vec<String> = parts.into_iter().flatten().collect();
         (!parts.is_empty()).then(|| parts.join("; "))
@@ -265,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn key_changes_are_rejected_and_rule_changes_need_no_rebuild() {
+    fn key_changes_are_rejected_and_rule_changes_need_a_rebuild() {
         let key = change(replace(
             "key: {path: $.Id, scope: $.Catalog}",
             "key: {path: $.Arn, scope: $.Catalog}",
@@ -275,7 +276,7 @@ mod tests {
             "      - {name: spend_not_negative,",
             "      - {name: cheap, type: business, field: contract_months, is: \"< 99\"}\n      - {name: spend_not_negative,",
         ));
-        assert_eq!((rule.reason(), rule.rules), (None, vec!["+cheap".to_owned()]));
+        assert_eq!(rule.reason().unwrap(), "rules: +cheap");
         let changed = change(replace(
             "field: expected_spend_amount, is: \">= 0\"",
             "field: expected_spend_amount, is: \"> 0\"",

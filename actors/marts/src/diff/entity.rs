@@ -33,7 +33,7 @@ pub struct EntityDiff {
     /// The reasons that the change is not allowed, if any.
     pub refused: Vec<String>,
     /// Whether pinning the version rebuilds the table. Otherwise existing rows are unchanged until
-    /// `table rebuild`, and new rules apply only to new records.
+    /// `table rebuild`.
     pub is_rebuilt: bool,
     /// Whether pinning the version recomputes lookup columns.
     pub lookups_changed: bool,

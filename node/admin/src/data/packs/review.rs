@@ -190,6 +190,7 @@ pub(crate) fn entry(plan: &EntityPlan) -> pb::PackPlanEntry {
             if !change.added.is_empty()
                 && change.changed.is_empty()
                 && change.other.is_empty()
+                && change.rules.is_empty()
                 && evolution.widened.is_empty() =>
         {
             pb::PackPlanAction::AddColumns

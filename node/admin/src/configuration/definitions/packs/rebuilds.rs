@@ -1,5 +1,5 @@
-//! Rebuilds the tables that a pin alone would leave different from those of a new tenant, and
-//! refuses a table that would receive no records.
+//! Follows the streams that pass from one pack to another: it rebuilds a table that has missed
+//! records, and refuses one that would receive none.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -59,13 +59,8 @@ fn require_fed([before, after]: [&Pinned; 2], loaded: &LoadedPack) -> Result<(),
     Ok(())
 }
 
-/// Returns why the rows of a stored table would differ from those that its entity gives the records.
-fn reason(
-    [before, after]: [&Pinned; 2],
-    table: &Table,
-    entity: &Entity,
-    plan: Option<&EntityPlan>,
-) -> Option<String> {
+/// Returns why a stored table lacks records that it now receives.
+fn reason([before, after]: [&Pinned; 2], table: &Table, entity: &Entity) -> Option<String> {
     for stream in entity.streams().iter().filter(|stream| table.streams.contains(*stream)) {
         if let Some(rival) = rival_of(before, stream, &table.name)
             && rival_of(after, stream, entity.table()).is_none()
@@ -74,12 +69,7 @@ fn reason(
             return Some(format!("it catches up on the records that pack {name} has read"));
         }
     }
-    let plan = plan.filter(|plan| plan.history.records > 0 || plan.rows > 0)?;
-    if let Some(stream) = table.streams.iter().find(|stream| !entity.streams().contains(*stream)) {
-        return Some(format!("it no longer reads stream {stream}"));
-    }
-    let has_other_rules = plan.change.as_ref().is_some_and(|change| !change.rules.is_empty());
-    has_other_rules.then(|| "its rules change".to_owned())
+    None
 }
 
 /// Returns the plan of an entity, if its pack changes.
@@ -110,7 +100,7 @@ pub(super) fn request(cx: Context<'_>, steps: &mut [PackStep]) -> Result<(), Err
                 None => catalog.view().table_by_name(tenant, Layer::Silver, entity.table())?,
             };
             let Some(table) = table.filter(|table| table.buckets > 0) else { continue };
-            let Some(reason) = reason([&before, &after], &table, entity, plan.as_deref()) else {
+            let Some(reason) = reason([&before, &after], &table, entity) else {
                 continue;
             };
             // The pin rebuilds a table that returns.
