@@ -15,6 +15,7 @@ use lakewright_query::activity::Client;
 use lakewright_server::auth::{Action, Principal, authorize};
 
 use super::change::{Context, configuring};
+use super::ownership::Ownership;
 use super::secrets::MISSING_SECRET;
 use super::{ConfigurationHandler, drift};
 use crate::access::Caller;
@@ -68,9 +69,10 @@ impl ConfigurationHandler {
         let is_delegated = actor.principal.configures.is_some();
         let replaces_secrets =
             caller.can(Action::ApplyConfiguration) || caller.can(Action::ManageConnectors);
+        let ownership = Ownership::read(&self.base, &caller.tenant)?;
         let result = match is_delegated && !replaces_secrets {
             true => Box::pin(self.plan_without_secrets(&caller, client, &request)).await,
-            false => self.configure(actor, client, request.clone()).await,
+            false => self.configure(actor, client, request.clone(), &ownership).await,
         };
         let withholds = is_delegated && !caller.can(Action::QueryData);
         let mut response = match result {
@@ -84,7 +86,9 @@ impl ConfigurationHandler {
         let has_changes = !response.changes.is_empty();
         let is_authority = is_delegated || caller.can(Action::ManageUsers);
         if !request.validate_only && (has_changes || is_authority) {
-            let noted = Box::pin(drift::note(self, &caller, client, &request, has_changes)).await;
+            let places = ownership.places();
+            let noted = drift::note(self, &caller, client, &request, &places, has_changes);
+            let noted = Box::pin(noted).await;
             if let Err(e) = noted {
                 response.warnings.push(format!("drift will not be reported: {}", e.message));
             }
@@ -109,7 +113,9 @@ impl ConfigurationHandler {
             }
         }
         loop {
-            let planned = self.configure(configuring(caller), client, request.clone()).await;
+            let ownership = Ownership::read(&self.base, &caller.tenant)?;
+            let planned =
+                self.configure(configuring(caller), client, request.clone(), &ownership).await;
             let missing = planned.as_ref().err().and_then(|e| e.arguments(MISSING_SECRET)?.first());
             let Some((name, value)) = missing.and_then(|name| stand_ins.remove_entry(name)) else {
                 return planned;

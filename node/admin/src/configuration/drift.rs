@@ -1,7 +1,8 @@
 //! Finds the declared resources that were changed by other means since their files were applied.
 //!
-//! An application records a digest of each such resource as an export shows it. The files
-//! themselves are not kept, because a tap's settings can hold secrets.
+//! A resource's *place* is its path in an export, with its name if the file has several. An
+//! application records a digest of each place that its plan has found declared. The files themselves
+//! are not kept, because a tap's settings can hold secrets.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,8 +19,7 @@ use sha2::{Digest as _, Sha256};
 use tonic::Request;
 
 use super::change::configuring;
-use super::files::Files;
-use super::variables::Variables;
+use super::files::entries;
 use super::{ConfigurationHandler, lock};
 use crate::access::Caller;
 use crate::base::Base;
@@ -31,7 +31,7 @@ const BUILTIN: &str = "builtin.yaml";
 /// The files that are one resource.
 const WHOLE: [&str; 2] = ["mail.yaml", "sso.yaml"];
 
-/// Digests by the name of their resource.
+/// Digests by the place of their resource.
 type Digests = BTreeMap<String, String>;
 
 fn digest<'a>(texts: impl IntoIterator<Item = &'a str>) -> String {
@@ -50,12 +50,7 @@ pub(super) fn source(request: &pb::ApplyConfigurationRequest) -> String {
     digest(files.chain(variables).map(String::as_str))
 }
 
-/// Returns the name under which a pack is recorded.
-pub(super) fn pack_name(pack: &str) -> String {
-    format!("packs/{pack}")
-}
-
-/// Returns the name under which a view is recorded.
+/// Returns the place of a view.
 pub(super) fn view_name(view: &str) -> String {
     format!("sql/views/{view}.yaml")
 }
@@ -68,46 +63,6 @@ fn in_pack(path: &str) -> Option<(&str, &str)> {
 /// Returns `views` for the path of a view, and likewise for other relations.
 fn relation_folder(path: &str) -> Option<&str> {
     Some(path.strip_prefix("sql/")?.split_once('/')?.0)
-}
-
-/// Returns the resources of a file that maps or lists them.
-fn entries(path: &str, document: Value) -> Vec<(String, Value)> {
-    let pairs = match document {
-        Value::Mapping(all) => Vec::from_iter(all),
-        Value::Sequence(all) => all.into_iter().map(|name| (name, Value::Null)).collect(),
-        _ => Vec::new(),
-    };
-    let named = |(key, value): (Value, Value)| {
-        Some((format!("{path}: {}", key.as_str()?.to_lowercase()), value))
-    };
-    pairs.into_iter().filter_map(named).collect()
-}
-
-/// Returns the names of the resources that a request may declare.
-fn declared(request: &pb::ApplyConfigurationRequest) -> Result<BTreeSet<String>, Error> {
-    let variables = Variables(request.variables.clone().into_iter().collect());
-    let mut files = Files::new(&request.files, variables)?;
-    let mut names = BTreeSet::new();
-    for path in request.files.iter().map(|file| file.path.as_str()) {
-        let mut document = || files.take_yaml::<Value>(path).ok().flatten().unwrap_or_default();
-        if let Some((folder, inside)) = in_pack(path) {
-            let head = if inside == "entities.yaml" { document() } else { Value::Null };
-            names.insert(pack_name(head["pack"].as_str().unwrap_or(folder)));
-        } else if let Some(folder) = relation_folder(path) {
-            let relation = document();
-            let stem = path.rsplit('/').next().unwrap_or_default().trim_end_matches(".yaml");
-            let name = relation["name"].as_str().unwrap_or(stem);
-            names.insert(format!("sql/{folder}/{name}.yaml"));
-            if let Some(schema) = relation["schema"].as_str() {
-                names.insert(format!("sql/{folder}/{schema}.{name}.yaml"));
-            }
-        } else if WHOLE.contains(&path) {
-            names.insert(path.to_owned());
-        } else if !UNTRACKED.contains(&path) {
-            names.extend(entries(path, document()).into_iter().map(|(name, _)| name));
-        }
-    }
-    Ok(names)
 }
 
 /// Returns a tenant's files, whatever the caller may read. They must not reach the caller.
@@ -152,14 +107,14 @@ fn digests(exported: Vec<pb::ConfigurationFile>) -> Result<Digests, Error> {
                 BUILTIN => "",
                 _ => content.as_str(),
             };
-            let earlier = digests.entry(pack_name(folder)).or_default();
+            let earlier = digests.entry(format!("packs/{folder}")).or_default();
             *earlier = digest([earlier.as_str(), inside, content]);
         } else if relation_folder(&path).is_some() || WHOLE.contains(&path.as_str()) {
             digests.insert(path, digest([content.as_str()]));
-        } else {
+        } else if !UNTRACKED.contains(&path.as_str()) {
             let document = serde_yaml_ng::from_str(&content).unwrap_or_default();
-            for (name, value) in entries(&path, document) {
-                digests.insert(name, digest([super::files::yaml(&value)?.as_str()]));
+            for (place, value) in entries(&path, &document) {
+                digests.insert(place, digest([super::files::yaml(value)?.as_str()]));
             }
         }
     }
@@ -179,16 +134,16 @@ async fn renewed(
     caller: &Caller,
     client: Client,
     request: &pb::ApplyConfigurationRequest,
+    places: &BTreeSet<String>,
     has_changes: bool,
 ) -> Result<Option<AppliedConfiguration>, Error> {
-    let names = declared(request)?;
     let mut resources = digests(export(handler, caller, client).await?)?;
-    resources.retain(|name, _| names.contains(name));
+    resources.retain(|name, _| places.contains(name));
     let old = applied(&handler.base, caller.tenant.id)?.unwrap_or_default();
     // Without pruning, other directories may hold the files that this one lacks.
     for (name, digest) in old.resources.iter().filter(|_| !request.prune) {
         let path = name.split(": ").next().unwrap_or_default();
-        if !request.files.iter().any(|file| file.path == path) && !names.contains(name) {
+        if !request.files.iter().any(|file| file.path == path) && !places.contains(name) {
             resources.insert(name.clone(), digest.clone());
         }
     }
@@ -197,23 +152,25 @@ async fn renewed(
     Ok((!is_stored).then(|| AppliedConfiguration { source, resources, ..Default::default() }))
 }
 
-/// Records that the tenant matches the files of a request.
+/// Records that the tenant matches the files of a request, which declare these places.
 pub(super) async fn note(
     handler: &ConfigurationHandler,
     caller: &Caller,
     client: Client,
     request: &pb::ApplyConfigurationRequest,
+    places: &BTreeSet<String>,
     has_changes: bool,
 ) -> Result<(), Error> {
     let catalog = &handler.base.services().catalog;
     if !catalog.supports(Feature::Version2)?
-        || !has_changes && renewed(handler, caller, client, request, false).await?.is_none()
+        || !has_changes && renewed(handler, caller, client, request, places, false).await?.is_none()
     {
         return Ok(());
     }
     // The lock keeps half of another application out of the record.
     let work = Box::pin(async {
-        if let Some(record) = renewed(handler, caller, client, request, has_changes).await? {
+        if let Some(record) = renewed(handler, caller, client, request, places, has_changes).await?
+        {
             let command = Command::Fleet(caller.tenant.id, FleetCommand::NoteApplied(record));
             handler.base.propose(&caller.principal, "", command).await?;
         }

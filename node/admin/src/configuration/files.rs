@@ -1,6 +1,6 @@
 //! The files of a configuration. Export puts them, and each kind of resource takes its own.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_api::admin as pb;
 use lakewright_proto::{Error, ErrorCode, invalid};
@@ -16,6 +16,22 @@ use super::variables::{Variables, escape};
 pub(super) struct Files {
     texts: BTreeMap<String, String>,
     variables: Variables,
+    /// The places that an export gives to the taken resources.
+    taken: BTreeSet<String>,
+}
+
+/// Returns the resources of a file that maps or lists them, by their places.
+pub(super) fn entries<'a>(path: &str, document: &'a Value) -> Vec<(String, &'a Value)> {
+    static LISTED: Value = Value::Null;
+    let pairs = match document {
+        Value::Mapping(all) => Vec::from_iter(all),
+        Value::Sequence(all) => all.iter().map(|name| (name, &LISTED)).collect(),
+        _ => Vec::new(),
+    };
+    let placed = |(name, value): (&Value, &'a Value)| {
+        Some((format!("{path}: {}", name.as_str()?.to_lowercase()), value))
+    };
+    pairs.into_iter().filter_map(placed).collect()
 }
 
 /// Writes a value as YAML.
@@ -57,7 +73,7 @@ impl Files {
                 return Err(invalid(format!("{path} is given twice")));
             }
         }
-        Ok(Self { texts, variables })
+        Ok(Self { texts, variables, taken: BTreeSet::new() })
     }
 
     pub(super) fn put(&mut self, path: impl Into<String>, text: impl AsRef<str>) {
@@ -98,6 +114,7 @@ impl Files {
             let file = file.ok_or_else(|| wrong("the name must end in .yaml".to_owned()))?;
             let mut relation = serde_yaml_ng::from_str(&text).map_err(|e| wrong(e.to_string()))?;
             let key = key_of(&mut relation, file);
+            self.taken.insert(format!("{folder}/{key}.yaml"));
             if all.insert(key.clone(), relation).is_some() {
                 return Err(wrong(format!("another file also defines {key}")));
             }
@@ -111,6 +128,8 @@ impl Files {
     ) -> Result<Option<T>, Error> {
         let Some(text) = self.texts.remove(path) else { return Ok(None) };
         let value = self.variables.parse(&text, sql_keys(path)).map_err(|e| within(path, e))?;
+        self.taken.insert(path.to_owned());
+        self.taken.extend(entries(path, &value).into_iter().map(|(place, _)| place));
         typed(path, value).map(Some)
     }
 
@@ -126,13 +145,14 @@ impl Files {
         all.into_iter().map(read).collect::<Result<_, _>>().map(Some)
     }
 
-    /// Fails if a file is left, because a misspelt name would otherwise be ignored.
-    pub(super) fn require_taken(&self) -> Result<(), Error> {
+    /// Returns the places of the taken resources, other than packs. Fails if a file is left, because
+    /// a misspelt name would otherwise be ignored.
+    pub(super) fn require_taken(&self) -> Result<&BTreeSet<String>, Error> {
         match self.texts.keys().next() {
             Some(path) => Err(invalid(format!(
                 "{path} is not a configuration file; `lakewright export` shows their names"
             ))),
-            None => Ok(()),
+            None => Ok(&self.taken),
         }
     }
 

@@ -123,10 +123,10 @@ impl ConfigurationHandler {
         caller: Caller,
         client: Client,
         r: pb::ApplyConfigurationRequest,
+        ownership: &Ownership,
     ) -> Result<pb::ApplyConfigurationResponse, Error> {
         let secrets = r.secrets.iter().map(|(name, value)| (name.to_lowercase(), value.clone()));
         let secrets = &BTreeMap::from_iter(secrets);
-        let ownership = &Ownership::read(&self.base, &caller.tenant)?;
         let cx =
             Context { handler: self, caller: &caller, client, prunes: r.prune, ownership, secrets };
         // This plan is made without the lock, so that only a permitted change can hold it.

@@ -1,4 +1,4 @@
-//! Which resources belong to a tenant's configuration, and may therefore be pruned.
+//! Which resources belong to a tenant's configuration, and may therefore be pruned or drift.
 //!
 //! A resource belongs to it once applied files have declared it. Whatever else users create is theirs.
 
@@ -29,6 +29,8 @@ pub(super) struct Ownership {
 struct Planned {
     /// Only the kinds that the caller may change.
     declared: ByKind,
+    /// The places of the declared resources in an export.
+    places: BTreeSet<String>,
     /// The user's relation that needs a resource, by kind and name.
     needed: BTreeMap<(String, String), String>,
     /// The kinds and new names of the stored resources that follow a rename.
@@ -49,6 +51,14 @@ impl Ownership {
 
     pub fn declare(&self, kind: &str, names: AppliedNames) {
         self.planned.lock().declared.entry(kind.to_owned()).or_default().extend(names);
+    }
+
+    pub fn declare_places(&self, places: impl IntoIterator<Item = String>) {
+        self.planned.lock().places.extend(places);
+    }
+
+    pub fn places(&self) -> BTreeSet<String> {
+        self.planned.lock().places.clone()
     }
 
     /// Returns whether earlier files have declared a resource. Only a relation has an `owner`.

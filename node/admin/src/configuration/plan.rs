@@ -67,7 +67,7 @@ pub(super) async fn plan(cx: Context<'_>, mut files: Files) -> Result<Plan<'_>, 
     Box::pin(sinks::plan(cx, files, &definitions.vector_indexes(), &mut steps)).await?;
     Box::pin(questions::plan(cx, files, &definitions, &destinations, &mut steps)).await?;
     Box::pin(retention::plan(cx, files, &mut steps)).await?;
-    files.require_taken()?;
+    cx.ownership.declare_places(files.require_taken()?.iter().cloned());
     steps.all.sort_by_key(|step| step.phase);
     steps.warnings.extend(cx.ownership.warnings());
     rehearse(cx, &steps.all)?;

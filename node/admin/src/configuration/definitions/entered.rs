@@ -7,7 +7,7 @@ use lakewright_server::auth::Action;
 use lakewright_storage::pack::{FOLLOWED_RATES, RATES, SETTINGS};
 
 use super::PACK;
-use super::pack_files::{ENTITIES, Folder, contents};
+use super::pack_files::{ENTITIES, Folder, contents, pack_place};
 use crate::configuration::change::Context;
 
 const KIND: &str = "pack file";
@@ -26,6 +26,7 @@ pub(super) fn declare<'a>(cx: Context<'_>, packs: impl Iterator<Item = (&'a Stri
         let entered = folder.keys().filter(|path| is_entered(pack, path));
         files.extend(entered.map(|path| format!("{pack}/{path}")));
     }
+    cx.ownership.declare_places(names.iter().map(|name: &&String| pack_place(name)));
     cx.declare(PACK, Action::ManagePacks, names);
     cx.declare(KIND, Action::ManagePacks, &files);
 }

@@ -26,6 +26,7 @@ use lakewright_query::views::{Declarations, ViewChange, Views};
 use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_server::auth::Action;
 
+pub(super) use self::pack_files::pack_place;
 use self::packs::PackStep;
 use super::change::{AccessChange, Change, Context};
 use super::files::Files;

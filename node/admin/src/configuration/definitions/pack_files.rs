@@ -55,6 +55,11 @@ pub(super) fn folder_name(pack: &str) -> String {
     pack.bytes().map(escape).collect()
 }
 
+/// Returns the path of a pack's folder.
+pub(in crate::configuration) fn pack_place(pack: &str) -> String {
+    format!("{FOLDER}/{}", folder_name(pack))
+}
+
 /// Returns whether a version only holds the place of a pack, because a pack cannot be unpinned.
 pub(super) fn defines_nothing(loaded: &LoadedPack) -> bool {
     let defines = |(path, content): &(String, Vec<u8>)| {

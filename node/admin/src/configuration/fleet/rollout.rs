@@ -12,6 +12,7 @@ use tonic::Request;
 use super::plan::Step;
 use super::{Fleet, named};
 use crate::access::Caller;
+use crate::configuration::definitions::pack_place;
 use crate::configuration::drift;
 
 /// The tenants of a wave that are applied at once, after the first has succeeded.
@@ -140,7 +141,7 @@ impl Fleet {
         let declared = drift::applied(&self.handler.base, tenant)?.unwrap_or_default().resources;
         let mut marts: Vec<(Layer, String)> = Vec::new();
         for (loaded, mart) in self.handler.base.engine().session(tenant, None)?.marts()? {
-            if declared.contains_key(&drift::pack_name(loaded.pack.name()))
+            if declared.contains_key(&pack_place(loaded.pack.name()))
                 || declared.contains_key(&drift::view_name(&mart.name))
             {
                 marts.push((mart.layer, mart.name));
