@@ -51,7 +51,7 @@ fn sled_and_openraft_are_named_in_one_place_each() {
 }
 
 /// The files that may examine a message, because its source offers nothing else.
-const MESSAGE_READERS: [&str; 12] = [
+const MESSAGE_READERS: [&str; 11] = [
     // Services and Serde.
     "actors/connector/src/aws/clock.rs",
     "actors/connector/src/wording.rs",
@@ -63,7 +63,6 @@ const MESSAGE_READERS: [&str; 12] = [
     "storage/query/src/execution/failure.rs",
     "storage/query/src/planning/metrics/guard/refusal.rs",
     // Stored text, which only affects what is displayed.
-    "node/console/src/ingestion/dead_letters.rs",
     "node/load/src/commit/summary.rs",
     "storage/catalog/src/wording/mod.rs",
     // Removes quoted values from any message, whatever it says.

@@ -1,6 +1,6 @@
 //! The exchange of messages with the client of a load.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::future::Future;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -25,6 +25,8 @@ const PATIENCE: Duration = Duration::from_secs(600);
 const SILENCE: Duration = Duration::from_secs(5);
 /// The most clauses of advice that a load reports.
 const MAX_ADVICE: usize = 100;
+/// The most notices that a result lists as warnings.
+const MAX_WARNINGS: usize = 1_000;
 /// The interval between progress events.
 pub(crate) const PROGRESS: Duration = Duration::from_millis(250);
 
@@ -42,6 +44,8 @@ pub struct Client {
     answered: Arc<Mutex<HashMap<String, usize>>>,
     /// The advice in the texts so far.
     advice: Arc<parking_lot::Mutex<Vec<Advice>>>,
+    /// The warnings so far, each with its text without the label.
+    warnings: Arc<parking_lot::Mutex<BTreeMap<String, String>>>,
 }
 
 fn cancelled() -> Error {
@@ -64,6 +68,7 @@ impl Client {
             stop: CancellationToken::new(),
             answered: Arc::default(),
             advice: Arc::default(),
+            warnings: Arc::default(),
         };
         (client, receiver)
     }
@@ -90,13 +95,25 @@ impl Client {
         text
     }
 
+    /// Like [`Self::text`], for a notice about lost data.
+    pub(crate) fn warning(&self, message: impl Into<Message>) -> String {
+        let text = self.text(message);
+        let labelled = format!("warning: {text}");
+        let mut kept = self.warnings.lock();
+        if kept.len() < MAX_WARNINGS {
+            kept.insert(labelled.clone(), text);
+        }
+        labelled
+    }
+
     /// Sends the result or the error, with the advice of all texts.
     pub(crate) async fn finish(&self, result: Result<LoadResult, Error>) {
         let mut advice = std::mem::take(&mut *self.advice.lock());
         let event = match result {
             Ok(result) => {
                 let advice = lakewright_api::advice::encode(&advice);
-                Ok(Event::Result(LoadResult { advice, ..result }))
+                let warnings = std::mem::take(&mut *self.warnings.lock());
+                Ok(Event::Result(LoadResult { advice, warnings, ..result }))
             }
             Err(mut error) => {
                 advice.append(&mut error.advice);

@@ -13,7 +13,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_flight::{InternalQueries, SqlUser};
-use lakewright_metrics::question::Sort;
+use lakewright_metrics::question::{Question, Sort};
 use lakewright_metrics::report::{Headline, Report, Show};
 use lakewright_proto::{Error, ErrorCode, TenantId, TokenId, UserId, boxed, invalid};
 use lakewright_query::QuerySession;
@@ -271,10 +271,11 @@ impl Answers {
         };
         let max_rows = if r.max_rows == 0 { usize::MAX } else { r.max_rows as usize };
         let purpose = if r.details { Purpose::Page } else { Purpose::Rows };
+        let named = Question::default().filtered(&r.named_groups).filters;
         let access = Arc::clone(&self.access);
         let ask = off_thread(move || bind(access.as_ref(), wire::decode_question(r))).await?;
         let runner = self.runner(purpose, ask.question.metrics.clone()).await?;
-        let answering = runner.begin(&ask, sort, max_rows).await?;
+        let answering = runner.begin(&ask, sort, &named, max_rows).await?;
         let (sender, responses) = mpsc::channel(2);
         tokio::spawn(async move {
             let sent = tokio::select! {

@@ -3,6 +3,7 @@
 mod cells;
 mod counts;
 mod dismiss;
+mod paths;
 mod redelivered;
 mod retained;
 
@@ -305,6 +306,14 @@ impl DeadLetterHandler {
         if let Ok(record) = Box::pin(self.explain.source_record(caller.tenant.id, a)).await {
             (letter.csv_names, letter.csv_values) =
                 cells::split(&record.payload_format, &letter.payload).unwrap_or_default();
+            letter.payload_format = record.payload_format;
+        }
+        // Its pack version may have been deleted.
+        let services = self.base.services();
+        if let Ok(pack) = services.packs.pack(&services.catalog, &letter.pack)
+            && let Some(entity) = pack.entities().iter().find(|of| of.name() == letter.entity)
+        {
+            letter.paths = paths::checked_by(entity, &letter.rule);
         }
         Ok(letter)
     }

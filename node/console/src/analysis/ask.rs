@@ -1,15 +1,15 @@
 //! Asks questions through the admin API, for the console and the CLI.
 
 use lakewright_api::admin as pb;
-use lakewright_metrics::question::{Bound, Omission, Question};
+use lakewright_metrics::question::{Bound, Filter, Omission, Question};
 use lakewright_proto::{Action, boxed};
 use lakewright_reports::notes::Notes;
-use lakewright_reports::wire::{encode_question, outline, receive};
+use lakewright_reports::wire::{encode_question, filter_pairs, outline, receive};
 use tonic::Status;
 
 use super::catalog;
 use super::result::passport::{Concerned, Omitted, Passport};
-use super::result::{CELL_BYTES, MAX_BYTES, ResultSet};
+use super::result::{CELL_BYTES, MAX_BYTES, ResultSet, Row};
 use crate::web::{Admin, Context, Error, Result, url};
 
 /// Binds a question to the model of its first metric.
@@ -122,6 +122,17 @@ pub(super) async fn answer(cx: &Context, ask: &Bound) -> Result<ResultSet> {
     let Answered { mut result, notes } = Box::pin(request(cx, ask)).await?;
     result.passport.notices.extend(notes.notices);
     Ok(result)
+}
+
+/// Returns the rows of a question in which the groups that are not `named` are combined.
+pub(super) async fn combined(cx: &Context, ask: &Bound, named: &[Filter]) -> Result<Vec<Row>> {
+    let request = pb::AnswerQuestionRequest {
+        tenant: cx.tenant(),
+        named_groups: filter_pairs(named),
+        ..encode_question(&ask.question)
+    };
+    let response = cx.admin().answer_question(request).await?.into_inner();
+    Ok(receive(ask, response, MAX_BYTES).await?.0.rows)
 }
 
 /// Returns the page that adds the rates of some currencies, or nothing if the user cannot.

@@ -36,6 +36,7 @@ pub(crate) use lakewright_reports::look;
 pub use self::ask::{bind_question, compare_question};
 pub use self::currencies::currencies_without_rates;
 pub(crate) use self::customer::lookup::lookup;
+pub(crate) use self::explain::payload;
 pub(crate) use self::explore::table::address as explore_table;
 pub(crate) use self::metrics::address as metric_address;
 pub use self::result::csv::{as_text, to_csv};

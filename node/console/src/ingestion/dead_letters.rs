@@ -5,6 +5,7 @@ use lakewright_api::admin as pb;
 
 use super::correction::Correction;
 use super::view;
+use crate::analysis::payload::{self, Piece};
 use crate::web::{self, Context, Error, Markup, PAGE_SIZE, Response, Result, fmt, url};
 
 const MAX_PAYLOAD_SHOWN: usize = 64 << 10;
@@ -118,68 +119,6 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
     cx.render(page, &body)
 }
 
-/// A part of a payload.
-struct Piece {
-    text: String,
-    is_marked: bool,
-}
-
-impl Piece {
-    fn new(text: &str, is_marked: bool) -> Self {
-        // HTML cannot contain NUL.
-        Self { text: text.replace('\0', "\\x00"), is_marked }
-    }
-}
-
-/// Returns the value that an error message quotes at its end, or else the name of its field.
-fn culprit(detail: &str) -> Option<String> {
-    let mut quotes = detail.match_indices('"');
-    let value = quotes.find_map(|(at, _)| serde_json::from_str::<String>(&detail[at..]).ok());
-    value.filter(|value| !value.is_empty()).or_else(|| {
-        let (field, _) = detail.split_once(" has ")?;
-        Some(format!("\"{}\"", field.rsplit('.').next()?))
-    })
-}
-
-/// Splits a payload at the culprit's occurrences and at invalid bytes, which are shown as `\xNN`.
-fn mark(payload: &[u8], culprit: Option<&str>) -> Vec<Piece> {
-    let mut pieces = Vec::new();
-    let mut push = |text: &str, is_marked: bool| {
-        if !text.is_empty() {
-            pieces.push(Piece::new(text, is_marked));
-        }
-    };
-    for chunk in payload.utf8_chunks() {
-        let text = chunk.valid();
-        let mut from = 0;
-        for (at, occurrence) in culprit.into_iter().flat_map(|culprit| text.match_indices(culprit))
-        {
-            let end = at + occurrence.len();
-            if !text[..at].ends_with(char::is_alphanumeric)
-                && !text[end..].starts_with(char::is_alphanumeric)
-            {
-                push(&text[from..at], false);
-                push(occurrence, true);
-                from = end;
-            }
-        }
-        push(&text[from..], false);
-        push(&chunk.invalid().escape_ascii().to_string(), true);
-    }
-    pieces
-}
-
-/// Marks the position of a syntax error, or else the culprit.
-fn pieces(payload: &[u8], detail: &str) -> Vec<Piece> {
-    let at_position = || {
-        let at: usize = detail.rsplit_once(" at byte ")?.1.parse().ok()?;
-        let (before, rest) = std::str::from_utf8(payload).ok()?.split_at_checked(at)?;
-        let (character, after) = rest.split_at(rest.chars().next()?.len_utf8());
-        Some(vec![Piece::new(before, false), Piece::new(character, true), Piece::new(after, false)])
-    };
-    at_position().unwrap_or_else(|| mark(payload, culprit(detail).as_deref()))
-}
-
 #[derive(Template)]
 #[template(path = "ingestion/dead_letters/record.html")]
 struct Show<'a> {
@@ -205,7 +144,11 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     let mut letter = selected(&cx).await?;
     let correction = Correction::of(&cx, &letter).await?;
     letter.payload.truncate(MAX_PAYLOAD_SHOWN);
-    let pieces = pieces(&letter.payload, &letter.detail);
+    let mut pieces = match letter.reason.as_str() {
+        "parse" | "invalid_utf8" => payload::faults(&letter.payload, &letter.payload_format),
+        _ => payload::pieces(&letter.payload, &letter.payload_format, &letter.paths),
+    };
+    pieces.retain(|piece| !piece.text.is_empty());
     let [entity, reason, rule] = [&letter.entity, &letter.reason, &letter.rule].map(String::clone);
     let group_query = selection(&cx, Some(&pb::DeadLetterCause { entity, reason, rule }));
     let page = view::page("dead-letters", &format!("Record {}", letter.address))
@@ -257,23 +200,4 @@ pub(super) async fn dismiss(cx: Context) -> Result<Response> {
     let rest = if done.truncated { " Repeat this to dismiss the rest." } else { "" };
     let notice = format!("Dismissed {}.{rest}", fmt::plural(done.dismissed, "dead letter"));
     Ok(cx.redirect("/dead-letters", &notice))
-}
-
-#[cfg(test)]
-mod tests {
-    //! Tests for marking the cause in a payload.
-
-    use super::*;
-
-    fn marked(payload: &[u8], detail: &str) -> String {
-        let show = |p: Piece| if p.is_marked { format!("[{}]", p.text) } else { p.text };
-        pieces(payload, detail).into_iter().map(show).collect()
-    }
-
-    #[test]
-    fn values_fields_and_invalid_bytes_are_marked() {
-        assert_eq!(marked(b"box,x,xy", r#"n is not a number: "x""#), "box,[x],xy");
-        assert_eq!(marked(br#"{"id":null}"#, "the key $.id has no value"), r#"{["id"]:null}"#);
-        assert_eq!(marked(b"a\xffb\0", "not UTF-8"), r"a[\xff]b\x00");
-    }
 }

@@ -215,7 +215,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         files: file_list(state),
         is_loading: state.step() == Step::Loading,
         is_loaded,
-        notices: Notices { cx: &cx, advice: &state.report.advice, is_preview: !is_loaded },
+        notices: Notices { cx: &cx, report: &state.report, is_preview: !is_loaded },
         earlier_files: earlier_files(&cx, state).await?,
     };
     cx.render(view::page("load", &body.files).parent("Load files", "/load"), &body)

@@ -2,14 +2,10 @@
 //! previews the upload again with that option.
 
 use askama::Template;
-use lakewright_api::admin as pb;
 use lakewright_proto::{Remedy, Step};
 
-use super::loader::LoadOptions;
+use super::loader::{LoadOptions, Report};
 use crate::web::{Context, Markup};
-
-/// The label with which a load marks a notice about lost data.
-const WARNING: &str = "warning: ";
 
 /// Returns the ID of the field in which the user completes a step.
 fn field_of(step: Step) -> Option<&'static str> {
@@ -82,7 +78,7 @@ pub(super) struct Notice {
 /// The messages of one page.
 pub(super) struct Notices<'a> {
     pub cx: &'a Context,
-    pub advice: &'a [pb::Advice],
+    pub report: &'a Report,
     /// Whether the options can still change.
     pub is_preview: bool,
 }
@@ -90,8 +86,8 @@ pub(super) struct Notices<'a> {
 impl Notices<'_> {
     /// Pairs a text with its remedies.
     pub fn of(&self, text: &str) -> Notice {
-        let warning = text.strip_prefix(WARNING);
-        let message = lakewright_api::advice::message(warning.unwrap_or(text), self.advice);
+        let warning = self.report.warnings.get(text).map(String::as_str);
+        let message = lakewright_api::advice::message(warning.unwrap_or(text), &self.report.advice);
         let mut controls = Vec::new();
         for control in message.remedies().filter(|_| self.is_preview).filter_map(Control::of) {
             if !controls.contains(&control) {

@@ -1,5 +1,7 @@
 //! Sends uploaded files to the admin API's `LoadFiles`.
 
+use std::collections::BTreeMap;
+
 use futures::SinkExt as _;
 use futures::channel::mpsc;
 use lakewright_api::admin as pb;
@@ -155,6 +157,9 @@ pub(super) struct Report {
     /// The remedies in its texts, or in the upload's error.
     #[prost(message, repeated, tag = "5")]
     pub advice: Vec<pb::Advice>,
+    /// The notices that are warnings, each with the text to show.
+    #[prost(btree_map = "string, string", tag = "6")]
+    pub warnings: BTreeMap<String, String>,
 }
 
 async fn receive(
@@ -169,14 +174,14 @@ async fn receive(
             Some(Event::Held(question)) => {
                 return Ok(Report { question: Some(question), ..Report::default() });
             }
-            Some(Event::Result(pb::LoadResult { tables, skipped, advice })) => {
+            Some(Event::Result(pb::LoadResult { tables, skipped, advice, warnings })) => {
                 // The result lists the skipped files and documents.
                 notices.retain(|notice| !skipped.contains(notice));
                 for document in tables.iter().flat_map(|table| &table.skipped_documents) {
                     let listed = format!("{}: {}", document.location, document.detail);
                     notices.retain(|notice| !notice.ends_with(&listed));
                 }
-                return Ok(Report { tables, skipped, notices, question: None, advice });
+                return Ok(Report { tables, skipped, notices, question: None, advice, warnings });
             }
             _ => {}
         }

@@ -149,9 +149,8 @@ impl<'a> Summary<'a> {
     /// Reports an alert of a run, as a warning if the table lacks rows for some of the data.
     pub fn alert(&mut self, kind: &str, message: impl Into<Message>, inputs: &[Input]) {
         let is_warning = [BAD_JSON, CONTENT_SKIPPED, LISTS_NESTED].contains(&kind);
-        let label = if is_warning { "warning: " } else { "" };
-        let text = self.client.text(message);
-        self.notice(format!("{label}{}", with_paths(&text, inputs)));
+        let text = with_paths(&self.client.text(message), inputs);
+        self.notice(if is_warning { self.client.warning(text) } else { text });
     }
 
     pub fn notice(&mut self, message: impl Into<Message>) {
@@ -281,9 +280,9 @@ impl<'a> Summary<'a> {
         }
         if self.incomplete > 0 {
             let count = self.incomplete;
-            let notice =
-                format!("warning: {count} lists have elements that their child tables rejected");
-            self.notice(notice.advise("; see `{}`", [Step::ListDeadLetters]));
+            let notice = format!("{count} lists have elements that their child tables rejected");
+            let notice = notice.advise("; see `{}`", [Step::ListDeadLetters]);
+            self.notice(self.client.warning(notice));
         }
         if self.is_failure() {
             self.set_effect(Effect::default());

@@ -24,7 +24,7 @@ fn misfits(target: &Stored, inferred: &Table, def: &FieldDef) -> Option<String> 
         let name = &def.name;
         let kind = def.kind;
         let values = examples(&values);
-        format!("warning: column {name} stays {kind}, so values such as {values} are {outcome}")
+        format!("column {name} stays {kind}, so values such as {values} are {outcome}")
     })
 }
 
@@ -79,8 +79,8 @@ impl Job<'_> {
             }
         }
         let columns = target.entity.fields().iter();
-        let mut notices: Vec<String> =
-            columns.filter_map(|def| misfits(target, inferred, def)).collect();
+        let lost_values = columns.filter_map(|def| misfits(target, inferred, def));
+        let mut notices = Vec::from_iter(lost_values.map(|text| self.client.warning(text)));
         if replaces && table.rows > 0 {
             let names: Vec<String> =
                 inferred.fields.iter().map(|field| field.from.clone()).collect();
@@ -129,7 +129,7 @@ impl Job<'_> {
                     .any(|was| emptied.contains(&was.name) && are_alike(was.kind, def.kind))
         };
         match target.entity.fields().iter().find(may_be_renamed).filter(|_| is_related) {
-            None => Ok(Some(format!("warning: {what}"))),
+            None => Ok(Some(self.client.warning(what))),
             Some(new) => Err(invalid(format!(
                 "{what}; if {} is a new name, add it to the column's `from` in the pack, and \
                  otherwise give the files an empty column or change what reads it",

@@ -48,14 +48,13 @@ pub(crate) fn select(files: &mut Vec<LocalFile>) -> Vec<String> {
         return Vec::new();
     }
     let orphan = manifests.orphan(parts.iter());
-    let orphan =
-        orphan.map(|part| format!("warning: skipped {}: its period has no manifest", part.name));
+    let orphan = orphan.map(|part| format!("skipped {}: its period has no manifest", part.name));
     let mut warnings = Vec::from_iter(orphan);
     let mut current = HashMap::new();
-    warnings.extend(manifests.faults().map(|fault| format!("warning: {fault}")));
+    warnings.extend(manifests.faults().map(|fault| fault.to_string()));
     for export in manifests.exports(&parts) {
         if let Some(why) = &export.awaits {
-            warnings.push(format!("warning: skipped the latest export of a period: {why}"));
+            warnings.push(format!("skipped the latest export of a period: {why}"));
         }
         let export = Arc::new(export);
         current.extend(export.parts.iter().map(|part| (part.name.clone(), Arc::clone(&export))));

@@ -25,7 +25,8 @@ impl Job<'_> {
         let rule = chosen.or(table.and_then(|table| table.rule()));
         let is_listed = matches!(rule, None | Some(Rule::Replace(Slice::Manifest | Slice::Table)));
         let applies = options.replace || is_listed && !options.append;
-        Ok(if applies { exports::select(files) } else { Vec::new() })
+        let warnings = if applies { exports::select(files) } else { Vec::new() };
+        Ok(warnings.into_iter().map(|text| self.client.warning(text)).collect())
     }
 
     /// Stores the rule of a table whose rows have this identity, once everything else has succeeded.

@@ -109,7 +109,7 @@ impl Job<'_> {
             _ => fault,
         };
         if let Some(why) = refusal {
-            client.notice(format!("warning: skipped the export of {shown}: {why}")).await;
+            client.notice(client.warning(format!("skipped the export of {shown}: {why}"))).await;
         }
         let (earlier, export) = replaced.unwrap_or_default();
         let withdrawn = lake.services.catalog.view().withdrawn_from(&to.resolve_rule(lake)?.0)?;

@@ -6,7 +6,7 @@ use arrow::array::{AsArray as _, RecordBatch};
 use arrow::compute::cast;
 use arrow::datatypes::{DataType, Float64Type};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
-use lakewright_metrics::question::{Bound, Measure, Sort};
+use lakewright_metrics::question::{Bound, Filter, Measure, Sort};
 use lakewright_proto::{Error, boxed};
 
 use super::{MAX_BYTES, Runner};
@@ -32,22 +32,28 @@ pub struct Answering {
 }
 
 impl Runner {
-    /// Starts to answer a question.
+    /// Starts to answer a question. If some groups of a dimension are `named`, the others are
+    /// combined, and the rows have the order of the names.
     #[boxed]
     pub async fn begin(
         &self,
         ask: &Bound,
         sort: Sort,
+        named: &[Filter],
         max_rows: usize,
     ) -> Result<Answering, Error> {
         let counts = Vec::from_iter(ask.metrics.iter().map(Measure::missing));
         let values = ask.metrics.iter().map(|metric| metric.name.clone());
-        let sql = ask.select(&Vec::from_iter(values.chain(counts.clone())), sort)?;
+        let measures = Vec::from_iter(values.chain(counts.clone()));
+        let sql = match named {
+            [] => ask.select(&measures, sort)?,
+            _ => ask.select_named(&measures, named)?,
+        };
         let mut query = self.reader.query(&sql, None).await?;
         let mut notes = Notes::default();
         let mut is_truncated = false;
         notes.notices.extend(ask.widening(self.calendar.today()));
-        if self.closed.may_replace(ask) {
+        if named.is_empty() && self.closed.may_replace(ask) {
             // It has one row for each period, so it fits in memory.
             let mut result = query.fetch(max_rows, MAX_BYTES).await?;
             self.closed.apply(ask, &mut result, &mut notes)?;
@@ -79,7 +85,7 @@ impl Runner {
         sort: Sort,
         max_rows: usize,
     ) -> Result<(Rows, Notes), Error> {
-        let mut answering = self.begin(ask, sort, max_rows).await?;
+        let mut answering = self.begin(ask, sort, &[], max_rows).await?;
         let mut batches = Vec::new();
         let mut bytes = 0;
         while bytes <= MAX_BYTES

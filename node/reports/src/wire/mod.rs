@@ -12,7 +12,7 @@ use lakewright_proto::Error;
 
 pub use self::outline::outline;
 pub use self::question::{decode_notes, decode_question, describe, encode_notes};
-pub use self::question::{encode_question, receive};
+pub use self::question::{encode_question, filter_pairs, receive};
 pub use self::report::{ReportAnswer, decode_selection, encode_block, encode_selection};
 use crate::rows::unreadable;
 

@@ -14,7 +14,7 @@ use crate::notes::{Notes, OmittedCustomer};
 use crate::rows::{Passport, Query, Rows};
 
 /// Returns filters in the form that [`Question::filtered`] reads.
-pub(super) fn filter_pairs(filters: &[Filter]) -> Vec<String> {
+pub fn filter_pairs(filters: &[Filter]) -> Vec<String> {
     let mut pairs = Vec::new();
     for Filter { dimension, values } in filters {
         pairs.extend(values.iter().map(|value| Filter::pair(dimension, value.as_deref())));

@@ -2,7 +2,7 @@
 
 use lakewright_proto::{Error, invalid, quote};
 
-use super::{Bound, Measure};
+use super::{Bound, Filter, Measure};
 use crate::calendar::Grain;
 use crate::definitions::{KNOWN_AT, ORDER, SCHEMA};
 use crate::style::Order;
@@ -54,6 +54,40 @@ impl Bound {
     /// Selects the keys and then `measures`, which name metrics or their counts of omitted rows.
     pub fn select(&self, measures: &[String], sort: Sort) -> Result<String, Error> {
         self.select_groups(measures, "", &self.sorted(sort))
+    }
+
+    /// Like [`Self::select`], but the values of a dimension that `named` does not list form one
+    /// group. Its column has the position of a value in the list, or null.
+    pub fn select_named(&self, measures: &[String], named: &[Filter]) -> Result<String, Error> {
+        let by = &self.question.by;
+        by.iter().try_for_each(|name| self.require(name))?;
+        if let Some(other) = named.iter().find(|groups| !by.contains(&groups.dimension)) {
+            return Err(invalid(format!("the question is not grouped by {}", other.dimension)));
+        }
+        let mut keys = Vec::new();
+        let mut order = Vec::new();
+        for name in by {
+            let Some(groups) = named.iter().find(|groups| groups.dimension == *name) else {
+                keys.push(quote::identifier(name));
+                order.push(self.order(name));
+                continue;
+            };
+            let case = |(at, value): (usize, &Option<String>)| {
+                format!("WHEN {} THEN {at}", Filter::equals(name, value.as_deref()))
+            };
+            let cases = Vec::from_iter(groups.values.iter().enumerate().map(case));
+            keys.push(format!("CASE {} END", cases.join(" ")));
+            order.push(keys.len().to_string());
+        }
+        let values =
+            measures.iter().map(|name| format!("MEASURE({0}) AS {0}", quote::identifier(name)));
+        Ok(format!(
+            "SELECT {0}, {1}\n{2}\nGROUP BY {0}\nORDER BY {3}",
+            keys.join(", "),
+            Vec::from_iter(values).join(", "),
+            self.source()?,
+            order.join(", ")
+        ))
     }
 
     /// Selects the groups that meet a condition, if there is one, in an order.

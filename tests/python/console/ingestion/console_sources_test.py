@@ -85,7 +85,7 @@ def test_dead_letters_are_grouped_and_replayed_by_cause(site: Site) -> None:
     (following,) = (url for url in links(lists[0], "/dead-letters/records?") if "page=" in url)
     assert len(links(client.get(following), "/dead-letters/record?")) == 10
     record = client.get(links(lists[2], "/dead-letters/record?")[0])
-    assert "<mark>&#60;lots&#62;</mark>" in record.text
+    assert "<mark>&#34;&#60;lots&#62;&#34;</mark>" in record.text
     assert "{<mark>b</mark>roken" in client.get(links(lists[1], "/dead-letters/record?")[0]).text
     drift = client.get("/drift?entity=")
     assert "$.fax 1" in words(drift)

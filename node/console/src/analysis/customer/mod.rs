@@ -23,7 +23,6 @@ use self::events::{Event, INVOICE, SOURCES};
 use self::parts::Parts;
 use super::ask::{answer, bind};
 use super::look::Look;
-use super::result::select;
 use super::{Link, explore, page};
 use crate::web::{Context, Error, Response, Result};
 use queries::{any_of, readable};
@@ -152,7 +151,7 @@ impl Overview {
             });
             if metric == MRR {
                 let ask = ask.with(|question| question.during("").grouped_by("month"))?;
-                let months = select(cx, &ask.statement()?, usize::MAX).await?;
+                let months = answer(cx, &ask).await?;
                 if months.rows.iter().any(|row| row[1].is_some()) {
                     self.chart = Box::pin(explore::chart(cx, &ask, &months, 0)).await?.html;
                 }

@@ -1,7 +1,7 @@
 //! Traces a value to its definition, its contributing rows and the bytes of their source records.
 
 mod locate;
-mod payload;
+pub(crate) mod payload;
 
 use std::collections::{BTreeMap, BTreeSet};
 

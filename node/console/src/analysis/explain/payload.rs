@@ -7,7 +7,7 @@ use serde_json::value::RawValue;
 
 use crate::analysis::result::printable;
 
-pub(super) struct Piece {
+pub(crate) struct Piece {
     pub text: String,
     pub is_marked: bool,
 }
@@ -20,7 +20,7 @@ enum Step {
 
 /// Splits a record at the values that the paths select. Other formats than JSON and CSV, and
 /// records that cannot be parsed, are not marked.
-pub(super) fn pieces(payload: &[u8], format: &str, paths: &[String]) -> Vec<Piece> {
+pub(crate) fn pieces(payload: &[u8], format: &str, paths: &[String]) -> Vec<Piece> {
     let csv = Csv::parse(format);
     let select = |steps: &Vec<Step>| match &csv {
         Some(csv) => Vec::from_iter(csv.select(payload, steps)),
@@ -47,6 +47,37 @@ pub(super) fn pieces(payload: &[u8], format: &str, paths: &[String]) -> Vec<Piec
     }
     pieces.push(Piece { text: printable(&payload[end..]), is_marked: false });
     pieces
+}
+
+/// Splits a record that cannot be parsed at its invalid bytes, or else at the first syntax error of
+/// its JSON.
+pub(crate) fn faults(payload: &[u8], format: &str) -> Vec<Piece> {
+    let piece = |bytes: &[u8], is_marked: bool| Piece { text: printable(bytes), is_marked };
+    let mut pieces = Vec::new();
+    match syntax_error(payload).filter(|_| !format.is_empty() && Csv::parse(format).is_none()) {
+        Some(at) => pieces.extend([
+            piece(&payload[..at.start], false),
+            piece(&payload[at.clone()], true),
+            piece(&payload[at.end..], false),
+        ]),
+        None => {
+            for chunk in payload.utf8_chunks() {
+                pieces
+                    .extend([piece(chunk.valid().as_bytes(), false), piece(chunk.invalid(), true)]);
+            }
+        }
+    }
+    pieces.retain(|piece| !piece.text.is_empty());
+    pieces
+}
+
+/// Returns the bytes of the character at which a text stops being JSON.
+fn syntax_error(payload: &[u8]) -> Option<Range<usize>> {
+    let text = std::str::from_utf8(payload).ok()?;
+    let error = serde_json::from_str::<&RawValue>(text).err().filter(|e| e.is_syntax())?;
+    let lines = text.split_inclusive('\n').take(error.line().checked_sub(1)?);
+    let at = (lines.map(str::len).sum::<usize>() + error.column()).checked_sub(1)?;
+    Some(text.floor_char_boundary(at)..text.ceil_char_boundary((at + 1).min(text.len())))
 }
 
 /// Returns the column names of a CSV format, or an empty string.
@@ -186,6 +217,19 @@ mod tests {
             (r#"csv:t:["a","b"]"#, "$.b", r#""x:<>"#),
         ] {
             assert_eq!(marked(expected.replace(['<', '>'], "").as_bytes(), format, path), expected);
+        }
+    }
+
+    #[test]
+    fn the_fault_of_a_malformed_record_is_marked() {
+        let show = |p: Piece| if p.is_marked { format!("<{}>", p.text) } else { p.text };
+        for (format, payload, expected) in [
+            ("json", "{\"é\":1,\n ü}".as_bytes(), "{\"é\":1,\n <ü>}"),
+            ("json", br#"{"a":"#.as_slice(), r#"{"a":"#),
+            ("json", b"a\xffb\0".as_slice(), r"a<\xff>b\x00"),
+            (r#"csv:["a"]"#, b"x,y".as_slice(), "x,y"),
+        ] {
+            assert_eq!(faults(payload, format).into_iter().map(show).collect::<String>(), expected);
         }
     }
 

@@ -6,19 +6,19 @@ pub(super) mod table;
 
 use askama::Template;
 use lakewright_api::admin as pb;
-use lakewright_metrics::question::{Bound, Filter, Measure, OVER_TIME};
+use lakewright_metrics::question::{Bound, Filter, Measure, OVER_TIME, Question};
 use lakewright_metrics::{SAVED_PACK, TableModelName};
-use lakewright_proto::{Action, quote};
+use lakewright_proto::Action;
 
 use self::form::Controls;
 use self::pivot::Pivot;
-use super::ask::{answer, bind, of_page};
+use super::ask::{answer, bind, combined, of_page};
 use super::chart::plot::{Dressing, Plot, dressed, has_time_axis};
 use super::chart::rank::{Ranking, rankings};
 use super::look::Look;
 use super::result::grid::Grid;
 use super::result::passport::Passport;
-use super::result::{ResultSet, Row, in_place, select, with_remedies};
+use super::result::{ResultSet, Row, in_place, with_remedies};
 use super::{Link, catalog, page};
 use crate::web::{Context, Markup, Response, Result};
 
@@ -197,20 +197,15 @@ async fn with_others(
     metric: &Measure,
     ranked: &[Option<Ranking>],
 ) -> Result<Vec<Row>> {
-    let mut keys = Vec::new();
-    let mut order = Vec::new();
-    for (name, ranking) in ask.question.by.iter().zip(ranked) {
-        keys.push(ranking.as_ref().map_or_else(|| quote::identifier(name), |r| position(name, r)));
-        order.push(if ranking.is_some() { keys.len().to_string() } else { ask.order(name) });
-    }
-    let sql = format!(
-        "SELECT {0}, {1} {2} GROUP BY {0} ORDER BY {3}",
-        keys.join(", "),
-        metric.sql(),
-        ask.source()?,
-        order.join(", ")
-    );
-    let mut rows = select(cx, &sql, usize::MAX).await?.rows;
+    let by = &ask.question.by;
+    let named = by.iter().zip(ranked).filter_map(|(name, ranking)| {
+        Some(Filter { dimension: name.clone(), values: ranking.as_ref()?.kept.clone() })
+    });
+    let named = Vec::from_iter(named);
+    let metrics = vec![format!("{}.{}", ask.outline.model, metric.name)];
+    let ask = ask.with(|question| Question { metrics, ..question })?;
+    let mut rows = combined(cx, &ask, &named).await?;
+    rows.iter_mut().for_each(|row| row.truncate(by.len() + 1));
     for (cell, ranking) in rows.iter_mut().flat_map(|row| row.iter_mut().zip(ranked)) {
         if let Some(ranking) = ranking {
             *cell =
@@ -218,13 +213,4 @@ async fn with_others(
         }
     }
     Ok(rows)
-}
-
-/// Returns the SQL for the position of a dimension's value among those kept, or null.
-fn position(dimension: &str, ranking: &Ranking) -> String {
-    let case = |(at, value): (usize, &Option<String>)| {
-        format!("WHEN {} THEN {at}", Filter::equals(dimension, value.as_deref()))
-    };
-    let cases: Vec<String> = ranking.kept.iter().enumerate().map(case).collect();
-    format!("CASE {} END", cases.join(" "))
 }
