@@ -22,7 +22,7 @@ DEMO_ENV = $(if $(LAKEWRIGHT),LAKEWRIGHT_BINARY="$(LAKEWRIGHT)")
 pruned = $(1); status=$$?; tests/tools/prune_target.py; exit $$status
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-cluster dist test-dist test-install manual reference sql-compare lint lint-types bench bench-stream bench-lineage bench-gold bench-seller bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-small bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
+.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-cluster dist test-dist test-install manual reference sql-compare lint lint-types bench bench-all bench-binary bench-features bench-seller bench-sql bench-dashboard bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-small bench-search bench-replication soak-sources soak-catalog soak-crash soak-tables chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -116,39 +116,38 @@ lint-types:
 	@.venv-mypy/bin/mypy --strict --python-version 3.11 --cache-dir /dev/null --no-error-summary \
 		packaging/dist.py tests/tools/check_changed.py tests/tools/prune_target.py
 
-bench: ## Compare ingestion with DuckDB (BENCH_ARGS="throughput" runs one benchmark)
-	@tests/tools/setup.sh bench
+bench-all: bench-binary ## Run every benchmark that the manual reports, and keep the outputs in bench-data/results (LAKEWRIGHT=FILE uses a built binary)
+	@tests/bench/all.sh
+
+bench-binary:
+ifndef LAKEWRIGHT
+	@tests/tools/setup.sh
 	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
+endif
+
+ifdef LAKEWRIGHT
+bench: export LAKEWRIGHT_BINARY = $(abspath $(LAKEWRIGHT))
+bench-%: export LAKEWRIGHT_BINARY = $(abspath $(LAKEWRIGHT))
+endif
+
+bench: bench-binary ## Compare ingestion with DuckDB (BENCH_ARGS="throughput" runs one benchmark)
+	@tests/tools/setup.sh bench
 	@$(VENV)/bin/python tests/bench/bench.py $(BENCH_ARGS)
 
-bench-stream: ## Measure file counts and query times during 30 minutes of small commits (STREAM_ARGS="--minutes 6 --every 0.5")
-	@tests/tools/setup.sh python
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
-	@$(VENV)/bin/python tests/bench/stream.py $(STREAM_ARGS)
+bench-features: bench-binary ## Time every feature through each interface, on two sizes and against peers (BENCH_ARGS="--seed 2 --only undo")
+	@tests/tools/setup.sh features
+	@$(VENV)/bin/python tests/bench/features.py $(BENCH_ARGS)
 
-bench-lineage: ## Measure lineage walks over 1,000,000 edges and `explain cell` over 1,000,000 rows (LINEAGE_ARGS="--edges 10000")
+bench-seller: bench-binary ## Measure what a change and a new day cost in a seller's marts (BENCH_ARGS="--customers 100 --once")
 	@tests/tools/setup.sh python
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
-	@$(VENV)/bin/python tests/bench/lineage.py $(LINEAGE_ARGS)
-	@$(VENV)/bin/python tests/bench/bench.py explain
-
-bench-gold: ## Measure incremental refresh, metric queries and revenue_mart (BENCH_ARGS="refresh" runs one)
-	@tests/tools/setup.sh python
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
-	@$(VENV)/bin/python tests/bench/gold.py $(BENCH_ARGS)
-
-bench-seller: ## Measure what a change and a new day cost in a seller's marts (BENCH_ARGS="--customers 100 --once")
-	@tests/tools/setup.sh python
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/seller.py $(BENCH_ARGS)
 
 bench-catalog: ## Measure the catalog's size and load time as commits accumulate (BENCH_ARGS=500000 sets the runs, BENCH_ARGS="busy 20" streams into 20 tables)
 	@tests/tools/setup.sh
 	@$(call pruned,cargo run --release -p lakewright-tests --bin catalog-growth -- $(BENCH_ARGS))
 
-bench-cluster: ## Measure cluster overhead, batch transfer, commits, failover and placement (BENCH_ARGS="failover" runs one)
+bench-cluster: bench-binary ## Measure failover and the read barrier (BENCH_ARGS="failover" runs one)
 	@tests/tools/setup.sh python
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/cluster.py $(BENCH_ARGS)
 
 soak-catalog: ## Kill a node repeatedly during catalog commits for an hour (or SOAK_SECONDS)
@@ -167,70 +166,45 @@ soak-tables: ## Compare tables with a model through random loads, undos, kills a
 	@LAKEWRIGHT_MODEL_SEEDS=$(or $(SEEDS),1-200) LAKEWRIGHT_MODEL_STEPS=$(or $(STEPS),25) \
 		$(VENV)/bin/python -m pytest -q -n $(TEST_JOBS) tests/python/transactions/{model,model_long,doors,restricted,statements_long}_test.py
 
-bench-tenants: ## Measure the memory and CPU usage of 10,000 idle tenants
+bench-tenants: bench-binary ## Measure the memory and CPU usage of 10,000 idle tenants
 	@tests/tools/setup.sh python
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@cd tests/bench && $(VENV)/bin/python tenants.py $(TENANTS_ARGS)
 
-bench-sql: ## Check TPC-H, TPC-DS and web log queries against DuckDB; time all but TPC-DS (BENCH_ARGS="--suite tpch --scale 0.1")
+bench-sql: bench-binary ## Check and time TPC-H and web log queries against DuckDB (BENCH_ARGS="--suite tpch --scale 0.1")
 	@tests/tools/setup.sh sql
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@.venv-sql/bin/python tests/bench/sql.py $(BENCH_ARGS)
 
-bench-dashboard: ## Compare dashboard queries and key lookups with DuckDB and PostgreSQL (BENCH_ARGS="--rows 100000")
+bench-dashboard: bench-binary ## Compare dashboard queries and key lookups with DuckDB and PostgreSQL (BENCH_ARGS="--rows 100000")
 	@tests/tools/setup.sh test
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/dashboard.py $(BENCH_ARGS)
 
-bench-copy: ## Compare COPY FROM STDIN with PostgreSQL, and measure its memory
-	@tests/tools/setup.sh test
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
-	@$(VENV)/bin/python tests/bench/copy_from.py $(BENCH_ARGS)
-
-bench-publish: ## Measure the lag of Iceberg publishing and its cost to ingestion
-	@tests/tools/setup.sh python
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
-	@$(VENV)/bin/python tests/bench/publish.py $(BENCH_ARGS)
-
-bench-load: ## Compare the time from a 100 MB CSV file to the first query result with DuckDB and dlt
+bench-load: bench-binary ## Compare the time from a 100 MB CSV file to the first query result with DuckDB and dlt
 	@tests/tools/setup.sh load
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@.venv-load/bin/python tests/bench/load.py $(LOAD_ARGS)
 
-bench-scale: ## Measure a growing table, 1 GiB loads, a PostgreSQL snapshot and two nodes (BENCH_ARGS="growth --loads 8" runs part)
+bench-scale: bench-binary ## Measure a growing table, 1 GiB loads, a PostgreSQL snapshot and two nodes (BENCH_ARGS="growth --loads 8" runs part)
 	@tests/tools/setup.sh test
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/scale.py $(BENCH_ARGS)
 
-bench-small: ## Measure one-row inserts, the time from ten rows to a view, and the CPU time of pushes (BENCH_ARGS="stream" runs one)
+bench-small: bench-binary ## Measure one-row inserts, the time from ten rows to a view, and the CPU time of pushes (BENCH_ARGS="stream" runs one)
 	@tests/tools/setup.sh test
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/small.py $(BENCH_ARGS)
 
-bench-search: ## Compare search with pgvector, LanceDB and FAISS; measure embedding speed and index lag (BEIR=FOLDER measures only relevance)
-	@tests/tools/setup.sh search
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
-ifdef BEIR
-	@.venv-search/bin/python tests/bench/search_quality.py $(BEIR) $(SEARCH_ARGS)
-else
-	@.venv-search/bin/python tests/bench/search_keywords.py
-	@.venv-search/bin/python tests/bench/search_model.py
-	@.venv-search/bin/python tests/bench/search.py $(SEARCH_ARGS)
-endif
+bench-search: bench-binary ## Measure the relevance of search on a data set in BEIR format (BEIR=FOLDER)
+	@tests/tools/setup.sh python
+	@$(VENV)/bin/python tests/bench/search_quality.py $(BEIR) $(SEARCH_ARGS)
 
-bench-sources: ## Measure latency from Kinesis and PostgreSQL to a query, and compare Singer ingestion with target-parquet
-	@tests/tools/setup.sh sources
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
-	@$(VENV)/bin/python tests/bench/sources.py $(SOURCES_ARGS)
+bench-replication: bench-binary ## Measure the lag of PostgreSQL replication under pgbench
+	@tests/tools/setup.sh test
+	@$(VENV)/bin/python tests/bench/replication.py $(BENCH_ARGS)
 
 soak-sources: ## Run the conformance suite with clock skew and 20 kills for every source
 	@tests/tools/setup.sh test
 	@$(call pruned,cargo build -p lakewright-node --bin lakewright)
 	@LAKEWRIGHT_SOURCE_KILLS=20 $(VENV)/bin/python -m pytest -q -s tests/python/conformance_test.py
 
-bench-noisy: ## Measure how a busy tenant affects another tenant on the same node
+bench-noisy: bench-binary ## Measure how a busy tenant affects another tenant on the same node
 	@tests/tools/setup.sh python
-	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@cd tests/bench && $(VENV)/bin/python noisy.py $(NOISY_ARGS)
 
 chaos: ## Inject process, network, disk, clock and object store faults into three nodes (needs root; CHAOS_SECONDS, CHAOS_SEED, CHAOS_FAULTS)

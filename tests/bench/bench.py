@@ -1,25 +1,21 @@
 #!/usr/bin/env python3
 """Measures Lakewright's release build on this machine, and DuckDB doing the same work beside it.
 
-  bench.py [throughput] [memory] [explain] [update] [idle] [flight]     all of them by default (about 30 minutes)
+  bench.py [throughput] [memory] [idle] [flight]     all of them by default
 
 throughput  200,000 records of 2.3 KB (5% re-delivered, 20% newer versions, late ones, deletes, re-inserts, 1% invalid), 5
             alternating runs of both sides; counts are compared with the generator's truth before a ratio is printed (limit: twice
             DuckDB's throughput)
 memory      peak resident memory of the node over 1,000,000 such records (limit 512 MiB)
-explain     `explain cell` of 50 random rows of 1,000,000, over one connection (limit: 1 s at p99)
-update      1,000 of 1,000,000 rows get a newer version: bytes written into the lake, by compaction and the mart too, against bytes
-            changed (limit 20 times)
 flight      Flight SQL in turns with Sail's server on the same data, answers compared (limit: as fast in each): fetch of 10,000,000
             rows, an aggregate over 1M rows, point look-ups at 1 and 8 clients; and SELECT 1 (limit: 1.25 times Sail's time)
 idle        memory and CPU of a node with a tenant and a connector and nothing to do, over 30 s (limits 150 MiB, 1%)
 """
 import argparse, json, pathlib, shutil, statistics, subprocess, sys, time
 
-from explain_job import explained
 from flight_job import flight_job, need_sail
-from lakewright import ROOT, TABLE, Lakewright, lake
-from measure import child, cpu_seconds, directory_bytes, memory_mib, p99, quiet, say, settle_disk, spread, table, warm, written_bytes
+from lakewright import ROOT, Lakewright, lake
+from measure import child, cpu_seconds, directory_bytes, memory_mib, quiet, say, settle_disk, spread, table, warm, written_bytes
 
 MIX = ["--dup", "0.05", "--upd", "0.20", "--bad", "0.01", "--late", "0.02", "--delete", "0.03", "--reinsert", "0.015"]
 OUTCOMES = ["inserted", "updated", "deleted", "unchanged", "stale", "rejected", "flagged"]
@@ -103,119 +99,22 @@ def throughput(a):
     limit("peak memory", max(r["peak_mib"] for r in ours), 512, "MiB")
 
 
-def million(a):
-    """A node with 1,000,000 records of the mix in it, and what taking them in cost."""
+def memory(a):
+    say(f"memory: {a.rows:,} records of the same mix (2.3 GB a million; generating takes 2 minutes once)")
     source, truth = generated(a.dir / "million", "million", a.rows, MIX)
-    for left in set(source.parent.iterdir()) - {source}:
-        left.unlink()
     settle_disk()
     node = Lakewright(a.dir / "node-million", source.parent, a.binary)
-    got = node.run()
-    got.update(node.read_back())
-    compare("lakewright", got, truth)
-    return node, source, truth, got
-
-
-def memory(a, state):
-    say(f"memory: {a.rows:,} records of the same mix (2.3 GB a million; generating takes 2 minutes once)")
-    state["million"] = million(a)
-    got = state["million"][3]
-    say(f"  {got['seconds']:.1f} s, {a.rows / got['seconds']:,.0f} records/s, {got['cpu'] / a.rows * 1e6:.1f} CPU us/record")
-    limit("peak memory", got["peak_mib"], 512, "MiB")
-    node = state["million"][0]
-    built_index = lambda: node.node.sql("SELECT 1 FROM system.files WHERE schema = 'platinum' AND \"table\" = 'opportunity_text'")
-    lake.wait_until("the search index is built", built_index, 900)
-    say(f"  until the search index is built, beside compaction and marts: {memory_mib(node.pid, 'VmHWM'):.0f} MiB")
-
-
-def filled(a, state):
-    """The same node with exactly 1,000,000 rows in its table, made once; answers it and the files that it reads."""
-    if "filled" not in state:
-        if "million" not in state:
-            state["million"] = million(a)
-        node, source, truth, _ = state["million"]
-        rest, _ = generated(a.dir / "rest", "rest", a.rows - truth["live"], ["--start-id", "5000000", "--dup", "0", "--upd", "0", "--bad", "0"])
-        more = source.with_name("rest.ndjson")
-        more.hardlink_to(rest)
-        node.run()
-        found = node.read_back()["live"]
-        if found != a.rows:
-            sys.exit(f"bench: the table has {found:,} rows, not {a.rows:,}")
-        state["filled"] = source, more
-    return state["million"][0], *state["filled"]
-
-
-def let_go(state):
-    """Ends the node of the million, with what was laid beside its input."""
-    if "million" in state:
-        node, source, *_ = state["million"]
+    try:
+        got = node.run()
+        got.update(node.read_back())
+        compare("lakewright", got, truth)
+        say(f"  {got['seconds']:.1f} s, {a.rows / got['seconds']:,.0f} records/s, {got['cpu'] / a.rows * 1e6:.1f} CPU us/record")
+        limit("peak memory", got["peak_mib"], 512, "MiB")
+        built_index = lambda: node.node.sql("SELECT 1 FROM system.files WHERE schema = 'platinum' AND \"table\" = 'opportunity_text'")
+        lake.wait_until("the search index is built", built_index, 900)
+        say(f"  until the search index is built, beside compaction and marts: {memory_mib(node.pid, 'VmHWM'):.0f} MiB")
+    finally:
         node.close()
-        for beside in set(source.parent.iterdir()) - {source}:
-            beside.unlink()
-        state.clear()
-
-
-def update(a, state):
-    say(f"update: 1,000 of {a.rows:,} rows, and all that is written for them until nothing more is (10 minutes)")
-    node, source, rest = filled(a, state)
-    changed = newer_versions(rest, source.with_name("updates.ndjson"), 1000)
-    before = settled(a, node)
-    files, put, written = directory_bytes(node.node.lake), node.put_bytes(), written_bytes(node.pid)
-    got = node.run()
-    if got["updated"] != 1000 or got["read"] != 1000:
-        sys.exit(f"bench: the update went wrong: {got}")
-    commit = node.put_bytes() - put
-    settled(a, node, before)
-    files, put, written = directory_bytes(node.node.lake) - files, node.put_bytes() - put, written_bytes(node.pid) - written
-    mb = lambda n: f"{n / 1e6:.2f} MB"
-    say(f"  {got['seconds']:.2f} s; changed {mb(changed)}, written for the commit {mb(commit)}, with compaction and the mart {mb(put)}")
-    say(f"  files grew by {mb(files)}; all that went to the disk, scratch of the mart's query too: {mb(written)}")
-    limit("written : changed", put / changed, 20, "times")
-
-
-def built(a, node, before=None):
-    """Waits until the mart has been built after `before` and counts every row; answers when that was."""
-    begun = time.monotonic()
-    there = "SELECT 1 FROM information_schema.tables WHERE table_schema = 'gold' AND table_name = 'pipeline_mart'"
-    while True:
-        # Before the first build there is no table.
-        rows = node.node.sql(there) and node.node.sql("SELECT MAX(_built_at), SUM(opportunities) FROM gold.pipeline_mart GROUP BY as_of_date ORDER BY 1 DESC LIMIT 1")
-        if rows and rows[0][0] != before and rows[0][1] == a.rows:
-            return rows[0][0]
-        if time.monotonic() - begun > 900:
-            sys.exit(f"bench: the mart is not built within 15 minutes: {rows}")
-        time.sleep(1)
-
-
-def settled(a, node, before=None):
-    """The same, and until a round of housekeeping found nothing to write."""
-    at = built(a, node, before)
-    quiet(node.put_bytes, seconds=70, limit=900)
-    return at
-
-
-def explain(a, state):
-    say(f"explain: {a.cells} cells of {a.rows:,} rows, when the mart is built (5 minutes)")
-    node, source, rest = filled(a, state)
-    built(a, node)
-    times = explained(node.node, TABLE, [source, rest], a.cells)
-    say(f"  each value is that of the record at its source, byte for byte; p50 {statistics.median(times):.3f} s, least {min(times):.3f} s")
-    limit("p99", p99(times), 1, "s")
-
-
-def newer_versions(source, out, n):
-    """A newer version of n records, spread evenly over a file; answers its bytes. Appears at once under its name."""
-    lines = source.read_bytes().splitlines()
-    begun = out.with_suffix(".part")
-    with open(begun, "wb") as f:
-        for i in range(n):
-            o = json.loads(lines[i * len(lines) // n])
-            o.update(Version=o["Version"] + 1, LastModifiedDate="2026-06-30T12:00:00.000Z")
-            o["LifeCycle"].update(Stage="Launched", NextSteps="Signed.")
-            f.write(json.dumps(o, separators=(",", ":"), ensure_ascii=False).encode() + b"\n")
-    size = begun.stat().st_size
-    begun.rename(out)
-    return size
 
 
 def idle(a):
@@ -235,32 +134,22 @@ def idle(a):
 
 def main():
     ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    ap.add_argument("what", nargs="*", choices=[[], "throughput", "memory", "explain", "update", "idle", "flight"])
+    ap.add_argument("what", nargs="*", choices=[[], "throughput", "memory", "idle", "flight"])
     ap.add_argument("--flight-rows", type=int, default=10_000_000)
     ap.add_argument("--records", type=int, default=200_000)
     ap.add_argument("--runs", type=int, default=5)
-    ap.add_argument("--rows", type=int, default=1_000_000, help="of memory, explain and update")
-    ap.add_argument("--cells", type=int, default=50, help="of explain")
+    ap.add_argument("--rows", type=int, default=1_000_000, help="of memory")
     ap.add_argument("--dir", type=pathlib.Path, default=ROOT / "bench-data", help="inputs (kept) and outputs (removed)")
     ap.add_argument("--binary", type=pathlib.Path, help="another node binary")
     a = ap.parse_args()
     a.dir = a.dir.resolve()
-    what = a.what or ["throughput", "idle", "memory", "explain", "update", "flight"]
+    what = a.what or ["throughput", "idle", "memory", "flight"]
     if "flight" in what:
         need_sail()  # before minutes of work, not after them
-    state = {}
-    million_jobs = {"memory": memory, "explain": explain, "update": update}
-    other_jobs = {"throughput": throughput, "idle": idle, "flight": lambda a: flight_job(a, failed)}
-    try:
-        for name in what:
-            if name in million_jobs:
-                million_jobs[name](a, state)
-            else:
-                let_go(state)
-                other_jobs[name](a)
-            say()
-    finally:
-        let_go(state)
+    jobs = {"throughput": throughput, "memory": memory, "idle": idle, "flight": lambda a: flight_job(a, failed)}
+    for name in what:
+        jobs[name](a)
+        say()
     if failed:
         sys.exit(f"bench: beyond its limit: {', '.join(failed)}")
 

@@ -1,5 +1,5 @@
 """Lakewright as the benchmarks drive it: every command line and every query stands here."""
-import contextlib, json, os, pathlib, re, shutil, sys, time, urllib.request
+import contextlib, json, os, pathlib, shutil, sys, time
 from collections.abc import Iterator, Sequence
 
 from measure import cpu_seconds, memory_mib, reset_peak, written_bytes
@@ -8,7 +8,9 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests" / "python"))
 import lake  # noqa: E402
 
-BINARY = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "release" / "lakewright"
+RELEASE_BINARY = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "release" / "lakewright"
+# `make bench LAKEWRIGHT=FILE` sets this variable.
+BINARY = pathlib.Path(os.environ.get("LAKEWRIGHT_BINARY", RELEASE_BINARY)).absolute()
 TABLE = "silver.partner_central_opportunity"
 
 
@@ -72,12 +74,6 @@ class Lakewright:
         run = sealed(out)
         return {"seconds": seconds, "cpu": cpu_seconds(pid) - cpu, "peak_mib": memory_mib(pid, "VmHWM"), "written": written_bytes(pid) - written,
                 **run}
-
-    def put_bytes(self):
-        """Bytes that were written into the lake."""
-        with urllib.request.urlopen("http://" + self.node.addresses()["metrics"] + "/metrics", timeout=30) as answer:
-            text = answer.read().decode()
-        return sum(int(float(n)) for n in re.findall(r'^lakewright_object_store_bytes_total\{[^}]*op="put(?:_part)?"[^}]*\} (\S+)$', text, re.M))
 
     def read_back(self):
         return read_back(self.node)

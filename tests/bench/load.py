@@ -20,8 +20,8 @@ import sys
 import tempfile
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-TARGET = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target"))
+from lakewright import BINARY
+
 ASKED = "SELECT stage, sum(amount) AS total FROM deals GROUP BY 1 ORDER BY 1"
 DUCKDB = f"""
 import duckdb
@@ -82,7 +82,7 @@ def main():
     )
     options.add_argument("--mib", type=int, default=100)
     options.add_argument("--runs", type=int, default=1)
-    options.add_argument("--binary", type=pathlib.Path, default=TARGET / "release" / "lakewright")
+    options.add_argument("--binary", type=pathlib.Path, default=BINARY)
     asked = options.parse_args()
     ways = {
         "lakewright": (2, lambda here, env: lakewright(asked.binary.resolve(), here, env)),

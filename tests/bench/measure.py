@@ -1,5 +1,5 @@
 """What a process costs: wall time, CPU seconds, peak resident memory, bytes written."""
-import contextlib, json, math, os, pathlib, statistics, subprocess, sys, time, warnings
+import contextlib, json, os, pathlib, statistics, subprocess, sys, time, warnings
 
 # The driver says at each connection that there are no transactions.
 warnings.filterwarnings("ignore", message="Cannot disable autocommit")
@@ -69,11 +69,6 @@ def warm(path):
 def spread(values, digits=2):
     """Median (least-most)."""
     return f"{statistics.median(values):.{digits}f} ({min(values):.{digits}f}-{max(values):.{digits}f})"
-
-
-def p99(values):
-    """The least value that at most one in a hundred exceeds."""
-    return sorted(values)[max(0, math.ceil(len(values) * 0.99) - 1)]
 
 
 def say(text=""):

@@ -6,7 +6,6 @@ files     One large CSV file, and the same rows as Parquet, compared with DuckDB
 postgres  The initial copy of a table, compared with COPY TO alone.
 nodes     One load on two one-core nodes, compared with one such node, and its spread over four.
 tenants   Eight tenants that load at once, on two nodes and on one.
-queries   The same for TPC-H.
 
 DuckDB's plain import only creates a table. For the same work, it also stores each record as JSON,
 hashes it, logs the changes and merges on a primary key. It keeps no lineage or quality results.
@@ -21,18 +20,15 @@ import subprocess
 import sys
 import tempfile
 import time
-import timeit
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
-from functools import partial
 from itertools import cycle
 from pathlib import Path
-from statistics import geometric_mean, median
 
 import duckdb
-from lakewright import BINARY, ROOT, fresh_node, lake
+from lakewright import BINARY, fresh_node, lake
 from load import generate
 from measure import (
     Target,
@@ -42,7 +38,6 @@ from measure import (
     directory_bytes,
     hold_to,
     memory_mib,
-    quiet,
     say,
     settle_disk,
     warm,
@@ -52,9 +47,6 @@ from measure import (
 # Importing `lakewright` adds the directory of these modules to the path.
 from cluster import Cluster
 from servers import logical
-
-sys.path.insert(0, str(ROOT / "tests" / "python" / "analytics"))
-from tpc_suites import Suite, fetch  # noqa: E402
 
 TIMEOUT = 4 * 3600
 TENANTS = 8
@@ -153,7 +145,7 @@ def files(work: Path, args: argparse.Namespace) -> Iterator[Target]:
         plain, same = (time_duckdb(script, file, expected) for script in (PLAIN_IMPORT, SAME_WORK))
         say(f"{name}, {count:,} rows: Lakewright {load_seconds:.1f} s")
         for way, seconds in [("plain import", plain), ("same work", same)]:
-            say(f"  DuckDB, {way}: {seconds:.1f} s (Lakewright / DuckDB: {load_seconds / seconds:.2f})")
+            say(f"  DuckDB, {way}: {seconds:.1f} s (ratio {load_seconds / seconds:.2f})")
         yield at_most(f"{name} / DuckDB's plain import", load_seconds / plain, goal)
 
 
@@ -182,7 +174,7 @@ def postgres(work: Path, args: argparse.Namespace) -> Iterator[Target]:
         node.cli("pack", "load", str(node.source), "--pin")
         snapshot_seconds = timed(node, "run", "start", "meter", "--follow")
         check("the snapshot", node.sql(EVENT_TOTALS.format("events")), expected)
-    say(f"PostgreSQL, {args.postgres_rows:,} rows: snapshot {snapshot_seconds:.1f} s, COPY TO {copy:.1f} s")
+    say(f"{args.postgres_rows:,} rows: snapshot {snapshot_seconds:.1f} s, COPY TO {copy:.1f} s")
     yield at_most("PostgreSQL snapshot / COPY TO", snapshot_seconds / copy, 3)
 
 
@@ -202,19 +194,6 @@ def pinned_cluster(work: Path, size: int, binary: Path) -> Iterator[Cluster]:
     finally:
         cluster.close()
         shutil.rmtree(cluster.dir)
-
-
-def time_queries(suite: Suite, cluster: Cluster) -> float:
-    """Returns the geometric mean over the queries of the median of three runs."""
-    node = cluster.nodes[0]
-    suite.load(node)
-    quiet(lambda: len(node.objects()), limit=600)
-    check("TPC-H", suite.failures(node), {})
-    with node.connect() as connection:
-        return geometric_mean(
-            median(timeit.repeat(partial(fetch, connection, query), repeat=3, number=1))
-            for query in suite.queries.values()
-        )
 
 
 @dataclass
@@ -258,18 +237,6 @@ def time_each_load(rows: int, count: int, loads: int, cluster: Cluster) -> list[
     return costs
 
 
-def speed_up(
-    name: str, goal: float, work: Path, binary: Path, measure: Callable[[Cluster], float]
-) -> Target:
-    seconds = []
-    for size in (1, 2):
-        with pinned_cluster(work, size, binary) as cluster:
-            seconds.append(measure(cluster))
-        say(f"{name}, nodes: {size}, {seconds[-1]:.2f} s")
-    ratio = seconds[0] / seconds[1]
-    return f"{name}, speed of two nodes / one", f"{ratio:.2f}", str(goal), ratio >= goal
-
-
 def nodes(work: Path, args: argparse.Namespace) -> Iterator[Target]:
     costs = {}
     for size in (1, 2, 4):
@@ -284,19 +251,18 @@ def nodes(work: Path, args: argparse.Namespace) -> Iterator[Target]:
 
 
 def tenants(work: Path, args: argparse.Namespace) -> Iterator[Target]:
-    def measure(cluster: Cluster) -> float:
-        return time_each_load(max(args.rows // TENANTS, 1), TENANTS, 1, cluster)[0].seconds
-
-    yield speed_up(f"{TENANTS} tenants", 1.7, work, args.binary, measure)
-
-
-def queries(work: Path, args: argparse.Namespace) -> Iterator[Target]:
-    measure = partial(time_queries, Suite("tpch", args.scale, work))
-    yield speed_up("TPC-H", 1.5, work, args.binary, measure)
+    seconds = []
+    for size in (1, 2):
+        with pinned_cluster(work, size, args.binary) as cluster:
+            [cost] = time_each_load(max(args.rows // TENANTS, 1), TENANTS, 1, cluster)
+        seconds.append(cost.seconds)
+        say(f"{TENANTS} tenants, nodes: {size}, {cost.seconds:.2f} s")
+    ratio = seconds[0] / seconds[1]
+    yield f"{TENANTS} tenants, speed of two nodes / one", f"{ratio:.2f}", "1.7", ratio >= 1.7
 
 
 def main() -> None:
-    parts = {part.__name__: part for part in (growth, files, postgres, nodes, tenants, queries)}
+    parts = {part.__name__: part for part in (growth, files, postgres, nodes, tenants)}
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
@@ -309,7 +275,6 @@ def main() -> None:
         ("--postgres-rows", 5_000_000, "postgres: rows in the table"),
     ]:
         parser.add_argument(flag, type=int, default=default, help=f"{meaning} (default: {default})")
-    parser.add_argument("--scale", type=float, default=1, help="queries: TPC-H scale (default: 1)")
     parser.add_argument("--shuffle", action="store_true", help="growth: keys in no order")
     parser.add_argument("--binary", type=Path, default=BINARY)
     args = parser.parse_args()

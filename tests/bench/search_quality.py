@@ -36,7 +36,9 @@ def main():
             node.kill()
     limits = {"words": a.words, "both": a.both}
     say()
-    table(["", "nDCG@10", "limit"], [[m, f"{s:.3f}", limits.get(m, "")] for m, s in by_mode.items()])
+    table(
+        ["", "nDCG@10", "limit"], [[m, f"{s:.3f}", limits.get(m, "")] for m, s in by_mode.items()]
+    )
     if any(by_mode[mode] < least for mode, least in limits.items()):
         sys.exit("bench: a limit is missed")
 

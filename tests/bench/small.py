@@ -70,7 +70,11 @@ def writes(node: lake.Node) -> Iterator[Target]:
             for key in range(2 * ROWS + number, 2 * ROWS + INSERTS, WRITERS):
                 time_insert(db, key)
 
-    with listening(fsync="on") as server, connect(node) as lakewright, server.create()[1] as postgres:
+    with (
+        listening(fsync="on") as server,
+        connect(node) as lakewright,
+        server.create()[1] as postgres,
+    ):
         for db in (lakewright, postgres):
             db.execute("CREATE TABLE t (id bigint PRIMARY KEY, units bigint)")
             db.execute(f"INSERT INTO t SELECT i, 0 FROM generate_series(1, {ROWS}) g(i)")
@@ -81,9 +85,12 @@ def writes(node: lake.Node) -> Iterator[Target]:
         with ThreadPoolExecutor(WRITERS) as pool:
             list(pool.map(write, range(WRITERS)))
         speed_up = INSERTS * mean(lakewright_times) / (time.perf_counter() - start)
-        check("the inserts", lakewright.execute("SELECT sum(units) FROM t").fetchone(), (2 * INSERTS,))
+        check(
+            "the inserts", lakewright.execute("SELECT sum(units) FROM t").fetchone(), (2 * INSERTS,)
+        )
     say(
-        f"one insert: Lakewright {median(lakewright_times) * 1e3:.1f} ms, PostgreSQL {median(peer) * 1e3:.2f} ms"
+        f"one insert: Lakewright {median(lakewright_times) * 1e3:.1f} ms, "
+        f"PostgreSQL {median(peer) * 1e3:.2f} ms"
     )
     yield at_most("one insert / PostgreSQL", median(lakewright_times) / median(peer), 5)
     yield f"inserts per second, {WRITERS} writers / one", f"{speed_up:.2f}", "3", speed_up >= 3

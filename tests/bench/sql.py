@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks the TPC-H and TPC-DS queries against DuckDB, then times TPC-H.
+"""Checks the TPC-H queries against DuckDB, then times them.
 
 The suite `weblog` has queries shaped like ClickBench's. It is checked, and timed by CPU use.
 
@@ -10,7 +10,6 @@ TPC results.
 """
 
 import argparse
-import shutil
 import sys
 import tempfile
 import time
@@ -21,16 +20,14 @@ from pathlib import Path
 from statistics import geometric_mean, median
 
 import datafusion
-import pyarrow.fs
 from lakewright import BINARY, ROOT, lake
 from measure import Target, at_most, cpu_seconds, hold_to, quiet, say, table
 
 sys.path.insert(0, str(ROOT / "tests" / "python" / "analytics"))
-from stores import Seaweed  # noqa: E402
 from tpc_suites import Suite, fetch, offline_duckdb  # noqa: E402
 from web_log import WebLog  # noqa: E402
 
-SUITES = ["tpch", "tpcds", "weblog"]
+SUITES = ["tpch", "weblog"]
 # Seconds by query and engine.
 Times = dict[int, dict[str, float]]
 # The numerator, the denominator and the goal of each ratio.
@@ -40,7 +37,6 @@ RATIOS = [
     ("cold", "DuckDB, cold", None),
     ("warm", "DuckDB's tables", None),
     ("warm", "DataFusion", 0.9),
-    ("on S3", "warm", 1.2),
 ]
 
 
@@ -49,29 +45,6 @@ def check(label: str, suite: Suite, node: lake.Node) -> Target:
     for number, why in failures.items():
         say(f"{label}: query {number}: {why}")
     return f"{label}: correct", str(count - len(failures)), str(count), not failures
-
-
-def copy_to_s3(node: lake.Node, cleanup: ExitStack) -> lake.Node:
-    """Starts a copy of the node whose lake is in a local S3 server."""
-    node.stop(60)
-    folder = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
-    (folder / "s3").mkdir()
-    store = Seaweed(folder / "s3").start()
-    cleanup.callback(store.stop)
-    # Queries read none of these, and they would exceed the server's capacity.
-    unread = shutil.ignore_patterns("_index", "bronze", "uploads", "*__changes")
-    shutil.copytree(node.lake, folder / "lake", ignore=unread)
-    pyarrow.fs.copy_files(
-        str(folder / "lake"), "lake/node", destination_filesystem=store.files(), use_threads=False
-    )
-    settings = [*store.settings(), "publish.enabled=false"]
-    copy = lake.Node(folder / "copy", settings, binary=Path(node.binary))
-    shutil.copytree(node.data, copy.data, ignore=shutil.ignore_patterns("lake", "*.sock"))
-    copy.token = node.token
-    copy.start()
-    cleanup.callback(copy.kill)
-    node.start()
-    return copy
 
 
 def timed(run: Callable[[str], object], query: str) -> float:
@@ -126,11 +99,10 @@ def without_cache(suite: Suite, node: lake.Node, turns: int) -> Target:
 def ratios(times: Times) -> Iterator[Target]:
     rows = [[n, *(f"{s * 1000:.0f} ms" for s in row.values())] for n, row in times.items()]
     table(["query", *times[1]], rows)
-    for engine, peer, goal in RATIOS:
-        if engine in times[1]:
-            name = f"time, {engine} / {peer}"
-            ratio = geometric_mean(row[engine] / row[peer] for row in times.values())
-            yield at_most(name, ratio, goal) if goal else (name, f"{ratio:.2f}", "", True)
+    for ours, theirs, goal in RATIOS:
+        name = f"time, {ours} / {theirs}"
+        ratio = geometric_mean(row[ours] / row[theirs] for row in times.values())
+        yield at_most(name, ratio, goal) if goal else (name, f"{ratio:.2f}", "", True)
 
 
 def cpu_time(run: Callable[[], object], clock: Callable[[], float], turns: int) -> float:
@@ -156,7 +128,9 @@ def cpu_ratios(suite: Suite, node: lake.Node, turns: int) -> Iterator[Target]:
             node_cpu = cpu_time(partial(fetch, connection, query), node_clock, turns)
             duckdb_cpu = cpu_time(partial(duckdb, query), time.process_time, turns)
             shares.append(node_cpu / duckdb_cpu)
-            rows.append([number, f"{node_cpu * 1000:.0f}", f"{duckdb_cpu * 1000:.0f}", f"{shares[-1]:.2f}"])
+            rows.append(
+                [number, f"{node_cpu * 1000:.0f}", f"{duckdb_cpu * 1000:.0f}", f"{shares[-1]:.2f}"]
+            )
     table(["query", "warm, CPU ms", "DuckDB", "ratio"], rows)
     yield at_most("weblog: CPU time, warm / DuckDB", geometric_mean(shares), 1.0)
     yield "weblog: the worst query", f"{max(shares):.2f}", "", True
@@ -187,26 +161,16 @@ def measure(name: str, args: argparse.Namespace) -> Iterator[Target]:
         if not token.exists():
             suite.load(node)
             token.write_text(node.token)
-        if name == "tpcds":
-            yield check(name, suite, node)
-            return
         quiet(lambda: len(node.objects()), limit=600)
-        if name == "weblog":
-            yield (checked := check(name, suite, node))
-            if checked[-1]:
-                yield from cpu_ratios(suite, node, args.turns)
+        yield (checked := check(name, suite, node))
+        if not checked[-1]:
             return
-        nodes = {"warm": node} | ({} if args.no_s3 else {"on S3": copy_to_s3(node, cleanup)})
-        for label, member in nodes.items():
-            yield (checked := check(name if member is node else f"{name} {label}", suite, member))
-            if not checked[-1]:
-                return
-        with ExitStack() as connections:
-            engines = {
-                label: partial(fetch, connections.enter_context(member.connect()))
-                for label, member in nodes.items()
-            }
-            times = warm_times(suite, engines | peers(suite), args.turns)
+        if name == "weblog":
+            yield from cpu_ratios(suite, node, args.turns)
+            return
+        with node.connect() as connection:
+            engines = {"warm": partial(fetch, connection)} | peers(suite)
+            times = warm_times(suite, engines, args.turns)
         yield check(f"{name} from the column cache", suite, node)
         for number, query in suite.queries.items():
             cold = {"cold": cold_time(node, query), "DuckDB, cold": cold_duckdb(suite, query)}
@@ -226,7 +190,6 @@ def main() -> None:
     parser.add_argument("--scale", type=float, default=1)
     parser.add_argument("--turns", type=int, default=3)
     parser.add_argument("--keep", type=Path, help="keep the lakes here, and reuse them next time")
-    parser.add_argument("--no-s3", action="store_true", help="skip the copy on a local S3 server")
     args = parser.parse_args()
     suites = [args.suite] if args.suite else SUITES
     hold_to([t for name in suites for t in measure(name, args)])

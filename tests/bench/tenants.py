@@ -6,10 +6,9 @@
 """
 import argparse, json, pathlib, shutil, sys, tempfile, time
 
-from admin import Admin
 from lakewright import BINARY, lake
 from measure import cpu_seconds, memory_mib
-from flightwire import message, read
+from admin_api.client import Api
 from fleet.shops import Shops, account, states
 
 KIB, CORE = 20, 1.0
@@ -71,19 +70,17 @@ def main():
             return plans(node, options.tenants)
         node.setup()
         pid, admin_token = node.process.pid, (node.data / "admin.token").read_text().strip()
-        admin = Admin(node.addresses()["admin"], admin_token)
+        admin = Api(node, admin_token)
         config = json.dumps({"url": str(node.source), "stream": "opportunity"})
 
         def make(first, last):
             for i in range(first, last):
                 slug = f"t{i}"
-                admin.headers["authorization"] = f"Bearer {admin_token}"
-                admin.call("CreateTenant", message(f1=slug))
-                admin.call("CreateUser", message(f1=slug, f2=f"op@{slug}.example", f4=2))
-                made = read(admin.call("CreateToken", message(f1=slug, f2=f"op@{slug}.example", f3="bench")))
-                secret = next(v[0].decode() for v in made.values() if isinstance(v[0], bytes) and v[0].startswith(b"lw_"))
-                admin.headers["authorization"] = f"Bearer {secret}"
-                admin.call("CreateConnector", message(f1=slug, f2="files", f3=1, f4=config))
+                admin.token = admin_token
+                admin("CreateTenant", slug=slug)
+                admin("CreateUser", tenant=slug, email=f"op@{slug}.example", roles=["ROLE_OPERATOR"])
+                admin.token = admin("CreateToken", tenant=slug, user=f"op@{slug}.example", name="bench")["secret"]
+                admin("CreateConnector", name="files", kind="CONNECTOR_KIND_FILES", config_json=config)
         # The first ones fill caches of a fixed size, which are no tenant's.
         warm = options.tenants // 10
         make(0, warm)

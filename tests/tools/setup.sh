@@ -2,7 +2,7 @@
 # Installs the missing prerequisites of a make target. Requires Python and, except for the demos,
 # Rust. System packages come from apt-get.
 #
-# Usage: tests/tools/setup.sh [build|demo|demo-cluster|python|lint|manual|dist|test|engines|dagster|tools|test-long|bench|sql|load|search|sources]
+# Usage: tests/tools/setup.sh [build|demo|demo-cluster|python|lint|manual|dist|test|engines|dagster|tools|test-long|bench|sql|load|features]
 #
 # Python environments and npm packages are cached in ~/.cache/lakewright/environments, keyed by
 # their requirements, and linked into the repository. A new clone therefore installs nothing.
@@ -235,14 +235,9 @@ case ${1:-build} in
     clients
     venv .venv-sql <(grep -E '^(adbc|duckdb|pyarrow)' tests/python/requirements.txt; cat tests/bench/requirements-sql.txt) ;;
   load) venv .venv-load tests/bench/requirements-load.txt ;;
-  search)
-    vector_stores
-    venv .venv-search tests/bench/requirements-search.txt ;;
-  sources)
+  features)
     clients
-    kinesalite
-    venv .venv-singer tests/bench/requirements-singer.txt
-    # The dependency versions that target-parquet pins do not install on Python 3.11.
-    .venv-singer/bin/pip install --quiet --no-deps target-parquet==0.0.1 ;;
+    postgresql
+    venv .venv-ducklake tests/bench/requirements-ducklake.txt ;;
   *) fail "unknown target: $1" ;;
 esac

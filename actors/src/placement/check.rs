@@ -1,4 +1,4 @@
-//! Independent checks of the solver's invariants, for tests and benchmarks.
+//! Independent checks of the solver's invariants, for tests.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -14,7 +14,8 @@
 //! 4. Small tenants use few nodes, and large tenants are spread across nodes and zones.
 
 mod balance;
-pub mod check;
+#[cfg(test)]
+mod check;
 mod colocate;
 mod home;
 pub mod load_meter;
