@@ -52,6 +52,16 @@ def test_failures_drift_and_versions_are_listed(lake: Node, deployer: str, plann
     assert listed == [row["tenant"] for row in whole["tenants"]]
 
 
+def test_a_view_in_another_schema_can_drift(lake: Node, deployer: str) -> None:
+    shops = Shops(lake, deployer, "1").started()
+    (token,) = shops.tokens.values()
+    view = {"schema": "books", "query": "SELECT 1 AS one"}
+    shops.apply({"sql/views/first.yaml": view}, check=True)
+    assert shops.status()[0]["drift"] == []
+    lake.cli("sql", "CREATE OR REPLACE VIEW books.first AS SELECT 2 AS one", token=token)
+    assert shops.status()[0]["drift"] == ["sql/views/books__first.yaml"]
+
+
 def test_a_deleted_tenant_keeps_its_usage(lake: Node, deployer: str) -> None:
     shops = Shops(lake, deployer, "1").started()
     (slug,) = shops.slugs

@@ -1,7 +1,8 @@
 """From an upload to an explained cell in Chromium."""
 
 from console_site import PAYLOAD, Site, Visit
-from ingestion_pages import PACK, STRICT, directory, store_pack
+from ingestion_pages import PACK, STRICT, directory, rows, store_pack
+from lake import wait_until
 from playwright.sync_api import Locator, Page, expect
 
 HAS_FOCUS = "target => target === document.activeElement"
@@ -54,14 +55,15 @@ def test_upload_replay_and_explain_with_the_keyboard_alone(site: Site, visit: Vi
     follow(page, "Rule has_owner failed")
     follow(page, "/")
     expect(page.locator("#payload")).to_have_text("D-2,,975")
+    follow(page, "Dead letters", "nav")
+    follow(page, "Replay 1 record")
+    expect(main).to_contain_text("Every record is accounted for")
 
     store_pack(site, token, PACK)
     follow(page, "Packs", "nav")
     follow(page, "deals")
     follow(page, "Pin this version")
-    follow(page, "Dead letters", "nav")
-    follow(page, "Replay 1 record")
-    expect(main).to_contain_text("Every record is accounted for")
+    wait_until("the table is rebuilt", lambda: len(rows(site, token, "SELECT 1 FROM deals")) == 2)
 
     follow(page, "Tables", "nav")
     tab_to(main.locator('a[href="/tables/silver.deals"]'))

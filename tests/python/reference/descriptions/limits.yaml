@@ -358,7 +358,7 @@ Administration:
     Webhook URL: <MAX_TEXT|bytes>
   storage/catalog/src/records/mail.rs:
     Reports sent by e-mail per tenant: <MAX_PER_TENANT>
-    Reports sent on request per user in 24 hours: <MAX_PER_DAY>
+    Reports sent on request, or within a day of a change of their schedule, per user in 24 hours: <MAX_PER_DAY>
   node/admin/src/tenancy/watches/mail/context.rs:
     Recipients per report: <MAX_RECIPIENTS>
   actors/src/alerts/webhooks/send.rs:
