@@ -73,7 +73,7 @@ npm_package() {
   shift
   node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null ||
     fail "Node.js 26 or later was not found; install it from https://nodejs.org"
-  cached "$link" "$*" npm install --silent --no-audit --no-fund "$@" --prefix
+  cached "$link" "$*" npm install --loglevel=error --no-audit --no-fund "$@" --prefix
 }
 
 # A Kinesis server.
@@ -136,7 +136,7 @@ postgresql_tools() {
   postgresql
   tool_venvs drivers tools
   npm_package .node-tools drizzle-kit@0.31.11 drizzle-orm@0.45.4 pg@8.23.1 \
-    @malloydata/malloy@0.0.443 @malloydata/db-postgres@0.0.443
+    @malloydata/malloy@0.0.438 @malloydata/db-postgres@0.0.438
 }
 
 # conda_install PREFIX PACKAGE...
