@@ -1,6 +1,7 @@
 //! Types that every crate shares: validated ids, layers, source positions and error codes.
 
 pub mod action;
+pub mod duration;
 pub mod error_code;
 pub mod feature;
 pub mod format;
@@ -18,6 +19,7 @@ pub mod sign_in;
 pub mod source_kind;
 pub mod sql_type;
 pub mod time;
+pub mod upload;
 
 pub use action::Action;
 pub use error_code::{Error, ErrorCode, invalid};

@@ -1,9 +1,10 @@
 //! Validates an entity's rules.
 
+use lakewright_proto::duration::parse_duration;
 use regex::bytes::Regex;
 
 use super::entity::*;
-use super::format::numbers::{duration_us, scaled};
+use super::format::numbers::scaled;
 use super::load::Validator;
 use super::load::raw::{RawField, RawRule};
 use super::types::field_type;
@@ -117,7 +118,8 @@ impl Validator<'_> {
                 RuleCheck::Compare(field, comparison)
             }
             (RuleKind::Freshness, None, None, None, None, Some(age)) if r.path.is_none() => {
-                match duration_us(age) {
+                let micros = parse_duration(age).ok().map(|age| age.as_micros());
+                match micros.and_then(|us| i64::try_from(us).ok()).filter(|us| *us > 0) {
                     Some(us) => RuleCheck::MaxAge(us),
                     None => {
                         self.error(

@@ -17,6 +17,7 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 pub use caches::Caches;
+pub use lakewright_proto::duration::parse_duration;
 pub use layer::SettingError;
 pub use load::{ConfigError, ENV_PREFIX, Sources, load};
 pub use sections::{
@@ -24,7 +25,7 @@ pub use sections::{
     IngestSection, Key, KeysSection, LogSection, MetricsSection, NodeSection, RestartSection,
     SECTIONS, ScrubSection, Section, StorageSection, TlsSection,
 };
-pub use units::{ByteSize, parse_duration};
+pub use units::ByteSize;
 pub use value::{LogFormat, SecretText};
 
 /// The default configuration file, read if it exists.

@@ -1,7 +1,6 @@
-//! Parses sizes and durations such as `64MiB` and `2s`.
+//! Parses sizes such as `64MiB`.
 
 use std::fmt;
-use std::time::Duration;
 
 /// Bytes, written as `64MiB`, `16KB` or a plain number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,18 +37,5 @@ impl fmt::Display for ByteSize {
             Some((unit, factor)) => write!(f, "{}{unit}", self.0 / factor),
             None => write!(f, "{}B", self.0),
         }
-    }
-}
-
-/// Parses a duration such as `500ms`, `2s`, `1h 30m` or `7d`.
-pub fn parse_duration(text: &str) -> Result<Duration, String> {
-    match humantime::parse_duration(text) {
-        // The parser reads `5M` as months, where the writer may have meant minutes.
-        Ok(duration) if !text.contains('M') && u64::try_from(duration.as_millis()).is_ok() => {
-            Ok(duration)
-        }
-        _ => Err(format!(
-            "{text:?} is not a duration; expected a number with a unit (ms, s, m, h or d), such as 2s"
-        )),
     }
 }

@@ -7,9 +7,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use figment::value::{Num, Value};
+use lakewright_proto::duration::parse_duration;
 use zeroize::Zeroizing;
 
-use super::units::{ByteSize, parse_duration};
+use super::units::ByteSize;
 
 /// A setting's type. Every type accepts strings, because environment variables are strings.
 pub(super) trait Setting: Sized {

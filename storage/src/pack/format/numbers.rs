@@ -1,4 +1,4 @@
-//! Parses number, date and duration literals in packs.
+//! Parses number and date literals in packs.
 
 /// Parses a number and multiplies it by 10^scale. Returns `None` unless the result is exact.
 pub(crate) fn scaled(text: &str, scale: u32) -> Option<i128> {
@@ -19,18 +19,4 @@ pub(crate) fn scaled(text: &str, scale: u32) -> Option<i128> {
 pub(crate) fn day(text: &str) -> Option<i32> {
     let date = chrono::NaiveDate::parse_from_str(text, "%Y-%m-%d").ok()?;
     Some(date.signed_duration_since(chrono::NaiveDate::from_ymd_opt(1970, 1, 1)?).num_days() as i32)
-}
-
-/// Parses `30s`, `30m`, `24h` or `7d` into microseconds.
-pub(crate) fn duration_us(text: &str) -> Option<i64> {
-    let unit = text.chars().last()?;
-    let n: i64 = text[..text.len() - unit.len_utf8()].parse().ok().filter(|n| *n > 0)?;
-    let seconds = match unit {
-        's' => 1,
-        'm' => 60,
-        'h' => 3_600,
-        'd' => 86_400,
-        _ => return None,
-    };
-    n.checked_mul(seconds)?.checked_mul(1_000_000)
 }
