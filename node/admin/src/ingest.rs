@@ -15,7 +15,6 @@ use lakewright_proto::{Error, ErrorCode, Layer, TenantId, async_impl, invalid};
 use lakewright_query::tables::{IfExists, Target};
 use lakewright_server::auth::{Action, Authenticator, Principal, authorize};
 use lakewright_storage::paths;
-use serde_json::Value;
 use uuid::Uuid;
 
 use super::access::Caller;
@@ -99,8 +98,7 @@ impl BulkIngestEndpoint {
             Err(e) if e.code == ErrorCode::NotFound => return Ok(()),
             Err(e) => return Err(e),
         };
-        let config: Value = serde_json::from_str(&connector.config_json).unwrap_or_default();
-        match config["url"].as_str().is_some_and(|url| url.starts_with("upload:")) {
+        match connector.reads_uploads() {
             true => Ok(()),
             false => Err(invalid(format!(
                 "connector {table} loads this table from another source; choose a different table \

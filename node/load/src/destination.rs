@@ -365,7 +365,7 @@ impl Destination {
         let settings = self.settings();
         let connector_url = settings["url"].as_str().unwrap_or("another source");
         if connector.kind == "files"
-            && url.map_or(connector_url.starts_with("upload:"), |url| url == connector_url)
+            && url.map_or(connector.reads_uploads(), |url| url == connector_url)
         {
             return Ok(());
         }

@@ -7,7 +7,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{Connectors, Runs};
 use lakewright_catalog::records::{RunStatus, SubjectErasure};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, upload};
 use lakewright_storage::integrity::sidecar::is_sidecar;
 use lakewright_storage::paths::{self, UPLOAD_ROOT};
 
@@ -49,11 +49,7 @@ pub async fn delete_uploads(services: &Services, request: &SubjectErasure) -> Re
     let mut ingested = Vec::new();
     let connectors = services.catalog.view().scan::<Connectors>(&tenant)?;
     for (_, connector) in connectors {
-        let config: serde_json::Value =
-            serde_json::from_str(&connector.config_json).unwrap_or_default();
-        let Some(name) = config["url"].as_str().and_then(|url| url.strip_prefix("upload:")) else {
-            continue;
-        };
+        let Some(name) = upload::name_in_config(&connector.config_json) else { continue };
         let mut until = 0;
         let mut is_running = false;
         services.catalog.each::<Runs>(&tenant, |_, run| {
@@ -64,7 +60,7 @@ pub async fn delete_uploads(services: &Services, request: &SubjectErasure) -> Re
                 }
             }
         })?;
-        ingested.extend((!is_running).then(|| (paths::uploads(tenant, name) + "/", until)));
+        ingested.extend((!is_running).then(|| (paths::uploads(tenant, &name) + "/", until)));
     }
     let mut objects = services.store.list(&format!("{UPLOAD_ROOT}/tenant_id={tenant}"));
     let mut kept = 0;

@@ -12,7 +12,7 @@ use lakewright_catalog::records::{Connector, ConnectorStatus, SealedSecret};
 use lakewright_connector::ConnectorKind;
 use lakewright_connector::aws::secrets::{references, resolve_all, with_values};
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{ConnectorId, Error, ErrorCode, SourceKind, Step, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, SourceKind, Step, TenantId, upload};
 use lakewright_server::auth::{Action, authorize};
 use serde_json::Value;
 use tonic::Request;
@@ -152,7 +152,7 @@ impl ConnectorHandler {
         config: &mut Value,
     ) -> Result<(), Error> {
         let is_folder = kind == "files"
-            && config["url"].as_str().is_some_and(|url| !url.starts_with("upload:"));
+            && config["url"].as_str().is_some_and(|url| upload::name_in_url(url).is_none());
         if !is_folder || config.get("row_keys").is_some() || config["mode"] == "snapshot" {
             return Ok(());
         }

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use askama::Template;
 use lakewright_api::admin as pb;
-use lakewright_proto::Action;
+use lakewright_proto::{Action, upload};
 
 use super::{new_connector, new_tables, view};
 use crate::web::{
@@ -141,7 +141,7 @@ async fn render(cx: &Context, feedback: Feedback) -> Result<Response> {
         title,
         tables_href,
         href: href(cx),
-        is_upload: config["url"].as_str().is_some_and(|url| url.starts_with("upload:")),
+        is_upload: upload::name_in_config(&connector.config_json).is_some(),
         is_paused: connector.status() == pb::ConnectorStatus::Paused,
         can_run: exists && cx.can(Action::RunConnectors),
         can_manage: exists && cx.can(Action::ManageConnectors),

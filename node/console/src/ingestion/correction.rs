@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use lakewright_api::admin as pb;
+use lakewright_proto::upload;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
@@ -35,10 +36,8 @@ impl Correction {
         }
         let request =
             pb::GetConnectorRequest { tenant: cx.tenant(), connector: letter.connector_id.clone() };
-        let connector = optional(cx.admin().get_connector(request).await)?.filter(|connector| {
-            let config: Value = serde_json::from_str(&connector.config_json).unwrap_or_default();
-            config["url"].as_str().is_some_and(|url| url.starts_with("upload:"))
-        });
+        let connector = optional(cx.admin().get_connector(request).await)?
+            .filter(|connector| upload::name_in_config(&connector.config_json).is_some());
         let Some(connector) = connector else { return Ok(None) };
         // Only the connector of a load has the name of its table.
         let table = format!("silver.{}", connector.name);

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashSet};
 
 use lakewright_api::admin as pb;
-use lakewright_proto::Action;
+use lakewright_proto::{Action, upload};
 use prost_types::Timestamp;
 
 use super::lists::runs;
@@ -136,9 +136,7 @@ pub(super) async fn failed_streams(
 
 /// Returns whether a connector reads the files of loads, which are rolled back if they fail.
 pub(super) fn is_of_loads(connector: &pb::Connector) -> bool {
-    let config: serde_json::Value =
-        serde_json::from_str(&connector.config_json).unwrap_or_default();
-    config["url"].as_str().is_some_and(|url| url.starts_with("upload:"))
+    upload::name_in_config(&connector.config_json).is_some()
 }
 
 fn retry_of(connector: &pb::Connector) -> Option<(&'static str, String)> {

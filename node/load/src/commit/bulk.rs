@@ -5,7 +5,7 @@ use lakewright_actors::packs::infer::stored::{Stored, extend_pack};
 use lakewright_actors::packs::infer::{Kind, Table};
 use lakewright_actors::transaction::{self, Transaction};
 use lakewright_catalog::records::OperationKind;
-use lakewright_proto::{Error, ErrorCode, boxed};
+use lakewright_proto::{Error, ErrorCode, boxed, upload};
 use lakewright_storage::pack::{FieldDef, FieldType};
 use serde_json::json;
 
@@ -143,7 +143,7 @@ impl Bulk<'_> {
         }
         let stream = stream(&target.entity, None);
         let config = json!({
-            "url": format!("upload:{}", self.upload), "pattern": "**", "stream": stream,
+            "url": upload::url_of(self.upload), "pattern": "**", "stream": stream,
             "row_keys": row_keys, "settle_ms": 0, "poll_ms": 10,
         });
         let connector = to.connect(lake, &config).await?;

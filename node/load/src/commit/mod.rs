@@ -335,7 +335,7 @@ impl Job<'_> {
             if inputs[0].file.path.is_some() {
                 let upload =
                     self.uploads.store(self.lake, self.client, &plan.to.name, inputs).await?;
-                config["url"] = Value::from(format!("upload:{upload}"));
+                config["url"] = Value::from(lakewright_proto::upload::url_of(&upload));
                 // The files are already selected, so accept any name.
                 config["pattern"] = Value::from("**");
                 // The upload is complete, so the files cannot change.

@@ -293,7 +293,7 @@ impl Inventory {
                 continue;
             };
             let connector = view.get::<Connectors>(&(tenant, origin.connector))?;
-            if connector.is_none_or(|of| of.config_json.contains("\"upload:"))
+            if connector.is_none_or(|of| of.reads_uploads())
                 && !exists(view.operation_run(tenant, run))?
                 && !exists(view.run(tenant, run))?
             {

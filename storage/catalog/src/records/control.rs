@@ -254,8 +254,7 @@ impl Connector {
 
     /// Returns whether it reads uploaded files.
     pub fn reads_uploads(&self) -> bool {
-        let config: serde_json::Value = serde_json::from_str(&self.config_json).unwrap_or_default();
-        config["url"].as_str().is_some_and(|url| url.starts_with("upload:"))
+        lakewright_proto::upload::name_in_config(&self.config_json).is_some()
     }
 
     /// Returns the `key_scope` setting.

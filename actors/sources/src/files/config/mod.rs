@@ -257,9 +257,6 @@ impl fmt::Debug for FilesConfig {
     }
 }
 
-/// The URL prefix for files uploaded to the lake.
-const UPLOAD: &str = "upload:";
-
 /// The keys that say where files are and how they are reached, whatever they contain.
 pub(super) const LOCATION_KEYS: &[&str] = &[
     "url",
@@ -434,7 +431,7 @@ impl FilesConfig {
 
     /// Returns the name in an `upload:` URL.
     pub fn upload(&self) -> Option<&str> {
-        self.url.strip_prefix(UPLOAD)
+        lakewright_proto::upload::name_in_url(&self.url)
     }
 
     pub(super) fn is_local(&self) -> bool {

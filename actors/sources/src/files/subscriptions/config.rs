@@ -45,7 +45,7 @@ impl SubscriptionsConfig {
         let url = settings::text(&mut shared, "url", &mut errors).unwrap_or_default();
         let mut parents = url.trim_end_matches('/').rsplit('/').skip(1);
         if url.is_empty()
-            || url.starts_with("upload:")
+            || lakewright_proto::upload::name_in_url(&url).is_some()
             || parents.any(|parent| parent == SUBSCRIPTIONS_FOLDER)
         {
             errors.push(format!(

@@ -331,7 +331,7 @@ impl AlterHandler {
             && config["row_keys"].is_boolean()
             && table.streams.iter().any(|stream| config["stream"] == *stream)
             && view.get::<Schedules>(&(table.tenant_id, connector.id))?.is_none();
-        let is_own = connector.kind == "files" && (url.starts_with("upload:") || is_loaded_url);
+        let is_own = connector.kind == "files" && (connector.reads_uploads() || is_loaded_url);
         Ok(is_own.then_some(connector))
     }
 }

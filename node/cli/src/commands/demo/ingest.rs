@@ -7,7 +7,7 @@ use lakewright_api::admin::{
     ListPacksRequest, ListRunsRequest, LoadPackRequest, PackFile, RunStatus, StartRunRequest,
     UploadFileRequest,
 };
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, upload};
 use lakewright_server::packs::BUILTIN;
 use serde_json::json;
 use tonic::{Code, Response, Status};
@@ -105,7 +105,7 @@ impl Destination<'_> {
             return Ok(connector);
         }
         let config =
-            json!({ "url": format!("upload:{name}"), "stream_by": "directory", "settle_ms": 0 });
+            json!({ "url": upload::url_of(name), "stream_by": "directory", "settle_ms": 0 });
         let request = CreateConnectorRequest {
             tenant: self.tenant.into(),
             name: name.into(),

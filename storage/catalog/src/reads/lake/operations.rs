@@ -18,7 +18,7 @@ pub(crate) fn records_of(
     let Some(source) = catalog.get::<Connectors>(&(table.tenant_id, connector))? else {
         return Ok(records);
     };
-    let is_upload = |c: &Connector| c.kind == source.kind && c.config_json.contains("\"upload:");
+    let is_upload = |c: &Connector| c.kind == source.kind && c.reads_uploads();
     let is_own = |other: Connector| {
         let is_same =
             other.key_scope() == source.key_scope() || is_upload(&other) && is_upload(&source);

@@ -7,7 +7,7 @@ use arrow_array::RecordBatch;
 use lakewright_catalog::keyspace::{Connectors, Shards, SourceShards};
 use lakewright_catalog::records::{Connector, ConnectorStatus, OffsetSet};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ShardId, TenantId};
+use lakewright_proto::{Error, ShardId, TenantId, upload};
 use lakewright_storage::error::Result;
 
 use super::cells::{Cell, Kind, batch, number};
@@ -32,10 +32,7 @@ fn is_sample(connector: &Connector) -> bool {
     if !CONNECTORS.contains(&connector.name.as_str()) {
         return false;
     }
-    let config: serde_json::Value =
-        serde_json::from_str(&connector.config_json).unwrap_or_default();
-    config["url"].as_str().and_then(|url| url.strip_prefix("upload:"))
-        == Some(connector.name.as_str())
+    upload::name_in_config(&connector.config_json).as_ref() == Some(&connector.name)
 }
 
 /// Returns the names of the sample connectors whose records have not been removed.
