@@ -62,10 +62,11 @@ impl<'a> Source<'a> {
         let unreadable = |e: serde_yaml_ng::Error| invalid(format!("entities.yaml: {e}"));
         let document: Document = serde_yaml_ng::from_str(text).map_err(unreadable)?;
         let lines = Lines::new(text);
+        let commented = lines.with_comments();
         let mut entities = Vec::new();
         for (index, value) in document.entities.into_iter().enumerate() {
             let settings = EntityDraft::deserialize(&value).map_err(unreadable)?;
-            let decisions = Decisions::read(&value, lines.entity(index));
+            let decisions = Decisions::read(&value, &commented[lines.entity_range(index)]);
             entities.push(Written { value, settings, decisions });
         }
         Ok(Self { text, pack: document.pack, other: document.other, entities })
@@ -114,10 +115,11 @@ impl<'a> Source<'a> {
         }
         let lines = Lines::new(self.text);
         let ranges = Vec::from_iter(entities.iter().map(|index| lines.entity_range(*index)));
-        let kept = self.text.split_inclusive('\n').enumerate().filter_map(|(index, line)| {
+        let all = self.text.split_inclusive('\n').zip(lines.with_comments());
+        let kept = all.enumerate().filter_map(|(index, (terminated, line))| {
             match ranges.iter().any(|range| range.contains(&index)) {
-                true => without_decision(line),
-                false => Some(line.to_owned()),
+                true => without_decision(line).map(|text| text + &terminated[line.text.len()..]),
+                false => Some(terminated.to_owned()),
             }
         });
         kept.collect()

@@ -82,3 +82,33 @@ entities:
     let edited = Draft::edit_entity(&files(written), "t", |entity| entity.fields[0].name.push('s'));
     assert_eq!(text(&edited.unwrap()), written.replace("name: id", "name: ids"));
 }
+
+#[test]
+fn a_value_that_reads_like_a_comment_decides_nothing() {
+    let header = "$['a # The type is declared. # The key is declared. # No unique key was found']";
+    let guessed = COMMENTED.replace("    # The key is declared.\n", "");
+    let stored = files(&guessed.replace("'$.n'", &format!("{header:?}")));
+    let added = ColumnDraft::inferred("m".to_owned(), "$.m".to_owned(), "date".to_owned());
+    let edited = Draft::edit_entity(&stored, "items", |entity| entity.fields.push(added)).unwrap();
+    let rendered = Draft::read(&edited).unwrap().write(&[]).unwrap();
+    for version in [stored, edited, rendered] {
+        assert_eq!(
+            Draft::read(&version).unwrap().entities[0].fields[1].from.as_deref(),
+            Some(header)
+        );
+        let pack = Pack::parse(&version).unwrap();
+        let entity = &pack.entities()[0];
+        assert_eq!(entity.key_origin(), KeyOrigin::Guessed, "{}", text(&version));
+        assert!(!entity.decisions().is_positional);
+    }
+}
+
+#[test]
+fn a_comment_after_a_quoted_value_is_read() {
+    let moved = COMMENTED.replace("    # The key is declared.\n", "");
+    let moved = moved.replace("table: items", "table: 'items' # The key is declared.");
+    assert_eq!(
+        Pack::parse(&files(&moved)).unwrap().entities()[0].key_origin(),
+        KeyOrigin::Declared
+    );
+}

@@ -1,4 +1,4 @@
-//! Finds the lines of an entity's settings and of exchange rates, for errors.
+//! Finds the lines of a file's settings and its comments.
 
 use std::ops::Range;
 
@@ -9,6 +9,23 @@ pub(crate) struct Lines<'a> {
     text: &'a str,
     lines: Vec<&'a str>,
     document: Option<Node>,
+}
+
+/// A line and its comment.
+#[derive(Clone, Copy)]
+pub(crate) struct Line<'a> {
+    /// The whole line.
+    pub text: &'a str,
+    /// Its comment from the `#`, or nothing.
+    pub comment: &'a str,
+}
+
+/// Adds the spans of the keys and values below a node, in the order of the text.
+fn add_scalars(node: &Node, spans: &mut Vec<Range<usize>>) {
+    spans.extend(node.scalar.as_ref().map(|_| node.span.clone()));
+    for entry in &node.entries {
+        entry.key.iter().chain([&entry.value]).for_each(|child| add_scalars(child, spans));
+    }
 }
 
 /// The section name for an entity's top-level keys.
@@ -55,9 +72,22 @@ impl<'a> Lines<'a> {
         index(first)..next.map_or(self.lines.len(), index)
     }
 
-    /// Returns the text of those lines.
-    pub(crate) fn entity(&self, entity: usize) -> &[&'a str] {
-        &self.lines[self.entity_range(entity)]
+    /// Returns all lines with their comments. A `#` within a key or a value starts none.
+    pub(crate) fn with_comments(&self) -> Vec<Line<'a>> {
+        let mut scalars = Vec::new();
+        self.document.iter().for_each(|document| add_scalars(document, &mut scalars));
+        let is_in_scalar = |offset: usize| {
+            let next = scalars.partition_point(|span| span.end <= offset);
+            scalars.get(next).is_some_and(|span| span.contains(&offset))
+        };
+        let mut start = 0;
+        let mut lines = Vec::new();
+        for (&text, terminated) in self.lines.iter().zip(self.text.split_inclusive('\n')) {
+            let sign = text.match_indices('#').find(|(at, _)| !is_in_scalar(start + at));
+            lines.push(Line { text, comment: sign.map_or("", |(at, _)| &text[at..]) });
+            start += terminated.len();
+        }
+        lines
     }
 
     /// Returns the 1-based line of the first `near` under `key`, or else the line of `key`.

@@ -1,6 +1,7 @@
 //! Parses and validates a pack, reporting every error with its file and line.
 
 mod children;
+mod feature;
 pub(crate) mod lines;
 mod nesting;
 pub(crate) mod raw;
@@ -8,6 +9,7 @@ pub(crate) mod raw;
 use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
 
+use lakewright_proto::Feature;
 use serde::de::DeserializeOwned;
 use serde_yaml_ng::Value;
 use sha2::{Digest, Sha256};
@@ -44,6 +46,7 @@ pub struct Pack {
     settings: Settings,
     marts: Vec<Mart>,
     search: Vec<SearchIndex>,
+    feature: Feature,
 }
 
 impl Pack {
@@ -112,6 +115,7 @@ impl Pack {
             platinum::parse(files, &entities, &marts, &model).map_err(PackFaults)?;
         marts.extend(tables);
         Ok(Self {
+            feature: feature::needed_by(&raw.entities, &marts),
             hash,
             name: raw.pack,
             entities,
@@ -132,6 +136,11 @@ impl Pack {
     /// Returns the SHA-256 content hash that identifies the version.
     pub fn hash(&self) -> &str {
         &self.hash
+    }
+
+    /// Returns the feature that every node needs to read the pack. Its metrics can need another.
+    pub fn feature(&self) -> Feature {
+        self.feature
     }
 
     /// Returns the name.
@@ -270,6 +279,7 @@ impl Validator<'_> {
         let mut heads: Vec<(String, String)> = Vec::new();
         let mut entities = Vec::new();
         let mut definitions = Vec::new();
+        let commented = self.lines.with_comments();
         for (i, value) in raw.entities.iter().enumerate() {
             self.at = (i, HEAD, 0);
             let Some(whole) = self.inherit(value, &definitions) else { continue };
@@ -290,7 +300,8 @@ impl Validator<'_> {
             }
             self.each = list.as_ref().map(|list| list.each.clone());
             let entity = self.entity(i, &e, list, rates);
-            entities.extend(entity.map(|e| e.with_decisions(value, self.lines.entity(i))));
+            let lines = &commented[self.lines.entity_range(i)];
+            entities.extend(entity.map(|e| e.with_decisions(value, lines)));
         }
         self.references(raw, &entities);
         self.check_lookup_targets(raw, &entities);

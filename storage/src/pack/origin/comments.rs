@@ -7,6 +7,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::KeyOrigin;
 use crate::pack::decisions::{Decisions, TypeOrigin};
+use crate::pack::load::lines::Line;
 
 const FOLLOWS: &str = "# Follows the source's schema until edited:";
 const DECLARED_KEY: &str = "# The key is declared.";
@@ -17,7 +18,7 @@ const FIELDS_LINE: &str = "    fields:";
 
 /// The text of an entity.
 pub(super) struct Comments<'a> {
-    lines: &'a [&'a str],
+    lines: &'a [Line<'a>],
     /// What follows the name of each column that is written on one line.
     columns: HashMap<&'a str, &'a str>,
 }
@@ -29,35 +30,39 @@ fn column(line: &str) -> Option<(&str, &str)> {
 }
 
 /// Returns the comment with the checksum of an entity's text.
-fn marker(lines: &[&str]) -> String {
+fn marker(lines: &[Line<'_>]) -> String {
     let content: String =
-        lines.iter().map(|line| line.trim()).filter(|line| !line.starts_with('#')).collect();
+        lines.iter().map(|line| line.text.trim()).filter(|line| !line.starts_with('#')).collect();
     format!("{FOLLOWS} {:08x}", xxh3_64(content.as_bytes()) >> 32)
 }
 
 /// Returns a line of an entity without the comments that could contradict its `origin`, or `None`
 /// if it is one. The comment that the entity follows its source stays, because its absence opts out.
-pub(in crate::pack) fn without_decision(line: &str) -> Option<String> {
-    let is_decision =
-        [DECLARED_KEY, POSITIONAL].iter().any(|text| line.trim_start().starts_with(text));
-    (!is_decision).then(|| line.replace(DECLARED_TYPE, ""))
+pub(in crate::pack) fn without_decision(line: Line<'_>) -> Option<String> {
+    let settings = line.text[..line.text.len() - line.comment.len()].trim_end();
+    let is_decision = settings.is_empty()
+        && [DECLARED_KEY, POSITIONAL].iter().any(|text| line.comment.starts_with(text));
+    let rest = line.text[settings.len()..].replace(DECLARED_TYPE, "");
+    (!is_decision).then(|| format!("{settings}{rest}"))
 }
 
 impl<'a> Comments<'a> {
-    pub fn new(lines: &'a [&'a str]) -> Self {
+    pub fn new(lines: &'a [Line<'a>]) -> Self {
         // A rule may have the name of a column.
-        let columns = lines.iter().filter(|line| line.contains("from:"));
-        Self { lines, columns: columns.filter_map(|line| column(line)).collect() }
+        let columns = lines.iter().filter(|line| line.text.contains("from:"));
+        Self { lines, columns: columns.filter_map(|line| column(line.text)).collect() }
     }
 
+    /// Only comments count, because a file's header supplies the paths of its columns.
     fn has(&self, text: &str) -> bool {
-        self.lines.iter().any(|line| line.contains(text))
+        self.lines.iter().any(|line| line.comment.contains(text))
     }
 
     /// Returns whether the entity has the layout that inference writes.
     fn is_as_printed(&self) -> bool {
         let is_printed = |rest: &&str| rest.starts_with(" type: '") && rest.contains(" from: '");
-        self.lines.contains(&FIELDS_LINE) && self.columns.values().any(is_printed)
+        self.lines.iter().any(|line| line.text == FIELDS_LINE)
+            && self.columns.values().any(is_printed)
     }
 
     /// Returns whether the user deleted the comment. A formatter would also change the layout.
@@ -84,7 +89,7 @@ impl<'a> Comments<'a> {
 
     /// Returns the decisions other than those about types.
     pub fn decisions(&self) -> Decisions {
-        let mut keys = self.lines.iter().filter_map(|line| line.strip_prefix(KEY_LINE));
+        let mut keys = self.lines.iter().filter_map(|line| line.text.strip_prefix(KEY_LINE));
         let is_guessed = keys
             .any(|key| key.starts_with("path: '") && (key.ends_with("'}") || key.ends_with("']}")));
         let follows = self.has(FOLLOWS) && self.has(&marker(self.lines));

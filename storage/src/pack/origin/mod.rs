@@ -9,6 +9,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::decisions::{Decisions, KeyOrigin, Nested, TypeOrigin};
 use super::entity::{Entity, FieldSource};
+use super::load::lines::Line;
 use super::path::Path;
 use comments::Comments;
 
@@ -127,7 +128,7 @@ impl Entity {
     }
 
     /// Adds the decisions that its `value`, which is written on these lines, states.
-    pub(super) fn with_decisions(mut self, value: &Value, lines: &[&str]) -> Self {
+    pub(super) fn with_decisions(mut self, value: &Value, lines: &[Line<'_>]) -> Self {
         self.decisions = Decisions::read(value, lines);
         let is_implicit = self.decisions.is_inferred && value.get("origin").is_none();
         for (field, origin) in self.fields.iter_mut().zip(&self.decisions.types) {
@@ -143,7 +144,7 @@ impl Entity {
 
 impl Decisions {
     /// Reads the decisions about an entity, which is written on these lines.
-    pub(super) fn read(entity: &Value, lines: &[&str]) -> Self {
+    pub(super) fn read(entity: &Value, lines: &[Line<'_>]) -> Self {
         let comments = Comments::new(lines);
         let type_origin = |field: &Value| {
             let name = field["name"].as_str().unwrap_or_default();
