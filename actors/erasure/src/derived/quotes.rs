@@ -7,12 +7,56 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::Catalog;
 use lakewright_catalog::command::{Command, QuotedValue, SubjectCommand};
 use lakewright_catalog::keyspace::{
-    Alerts, Bookmarks, Closings, Histories, KeySpace as _, PastRuns, RunProfiles, Runs,
+    Alerts, Bookmarks, Closings, Connectors, Histories, KeySpace, LineageEvents, OpenOperations,
+    PastRuns, Publications, RunProfiles, Runs, Schedules, Sinks, StreamStates, Watches, Webhooks,
 };
-use lakewright_catalog::records::{BookmarkKey, Run, SubjectErasure};
+use lakewright_catalog::records::{BookmarkKey, ErrorRecord, KeepsErrors, Run, SubjectErasure};
 use lakewright_proto::{Error, TenantId};
 
 use crate::commands::{BATCH, propose};
+
+/// Collects the records whose errors quote a person, with their catalog keys.
+struct ErrorSearch<'a> {
+    catalog: &'a Catalog,
+    tenant: TenantId,
+    quotes: &'a dyn Fn(&str) -> bool,
+    records: Vec<(Vec<u8>, ErrorRecord)>,
+}
+
+impl ErrorSearch<'_> {
+    fn add<S: KeySpace<Value: KeepsErrors>>(
+        &mut self,
+        record: impl Fn(S::Key) -> ErrorRecord,
+    ) -> Result<(), Error> {
+        let Self { catalog, tenant, quotes, records } = self;
+        // Only runs are archived, and those that have ended wait for nothing.
+        Ok(catalog.each_resident::<S>(&*tenant, |key, mut value| {
+            if value.errors().iter().any(|text| quotes(text.as_str())) {
+                records.push((S::key(&key), record(key)));
+            }
+        })?)
+    }
+}
+
+fn find_errors(
+    catalog: &Catalog,
+    tenant: TenantId,
+    subject: &Subject,
+) -> Result<Vec<(Vec<u8>, ErrorRecord)>, Error> {
+    let quotes = |text: &str| subject.text(text.as_bytes());
+    let mut search = ErrorSearch { catalog, tenant, quotes: &quotes, records: Vec::new() };
+    search.add::<Connectors>(|(_, id)| ErrorRecord::Connector(id))?;
+    search.add::<Schedules>(|(_, id)| ErrorRecord::Schedule(id))?;
+    search.add::<StreamStates>(|(_, id, stream)| ErrorRecord::Stream(id, stream))?;
+    search.add::<Runs>(|(_, run)| ErrorRecord::Wait(run))?;
+    search.add::<OpenOperations>(|(_, table)| ErrorRecord::Operation(table))?;
+    search.add::<Webhooks>(|(_, name)| ErrorRecord::Webhook(name))?;
+    search.add::<Watches>(|(_, user, name)| ErrorRecord::Watch(user, name))?;
+    search.add::<Sinks>(|(_, name)| ErrorRecord::Sink(name))?;
+    search.add::<Publications>(|(_, layer, name)| ErrorRecord::Publication(layer, name))?;
+    search.add::<LineageEvents>(|(_, number)| ErrorRecord::LineageEvent(number))?;
+    Ok(search.records)
+}
 
 fn find(catalog: &Catalog, tenant: TenantId, subject: &Subject) -> Result<Vec<QuotedValue>, Error> {
     let quotes = |text: &String| subject.text(text.as_bytes());
@@ -86,19 +130,24 @@ pub fn keys(
             QuotedValue::Profile(run, entity, _) => RunProfiles::key(&(tenant, run, entity)),
             QuotedValue::History(of, entity, _) => Histories::key(&(tenant, of, entity)),
             QuotedValue::Closing(month, revision) => Closings::key(&(tenant, month, revision)),
+            QuotedValue::Error(_) => continue,
         };
         keys.insert(key);
     }
+    keys.extend(find_errors(catalog, tenant, quotes)?.into_iter().map(|(key, _)| key));
     Ok(keys)
 }
 
-/// Clears alerts, run errors, profiles and restatements.
+/// Clears alerts, errors, profiles and restatements.
 pub async fn clear(
     services: &Services,
     request: &SubjectErasure,
     subject: &Subject,
 ) -> Result<(), Error> {
-    for some in find(&services.catalog, request.tenant, subject)?.chunks(BATCH) {
+    let mut values = find(&services.catalog, request.tenant, subject)?;
+    let errors = find_errors(&services.catalog, request.tenant, subject)?;
+    values.extend(errors.into_iter().map(|(_, record)| QuotedValue::Error(record)));
+    for some in values.chunks(BATCH) {
         propose(services, SubjectCommand::Clear(request.tenant, request.number, some.to_vec()))
             .await?;
     }

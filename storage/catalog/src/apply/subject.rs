@@ -17,8 +17,6 @@ const MAX_ERASURES: u32 = 100_000;
 const MAX_OPEN_ERASURES: usize = 1_000;
 /// How long a file stays banned. Its age prevents a commit long before that.
 const BAN_US: i64 = 14 * 24 * 3_600 * 1_000_000;
-/// Replaces a text that quoted an erased person.
-const ERASED: &str = "(erased)";
 
 pub(super) fn apply(tx: &mut Tx<'_>, command: &SubjectCommand) -> Result<Reply, ApplyError> {
     if let Some(tenant) = command.tenant() {
@@ -227,5 +225,26 @@ fn clear(tx: &mut Tx<'_>, tenant: TenantId, value: &QuotedValue) -> Done {
                 closing.restated.values_mut().for_each(|figure| erase(&mut figure.why));
             })
         }
+        QuotedValue::Error(record) => clear_errors(tx, tenant, record),
+    }
+}
+
+fn clear_errors(tx: &mut Tx<'_>, tenant: TenantId, record: ErrorRecord) -> Done {
+    fn erase(value: &mut impl KeepsErrors) {
+        value.errors().into_iter().for_each(ErrorText::erase);
+    }
+    match record {
+        ErrorRecord::Connector(id) => edit::<Connectors>(tx, &(tenant, id), erase),
+        ErrorRecord::Schedule(id) => edit::<Schedules>(tx, &(tenant, id), erase),
+        ErrorRecord::Stream(id, stream) => edit::<StreamStates>(tx, &(tenant, id, stream), erase),
+        ErrorRecord::Wait(run) => edit::<Runs>(tx, &(tenant, run), erase),
+        ErrorRecord::Operation(table) => edit::<OpenOperations>(tx, &(tenant, table), erase),
+        ErrorRecord::Webhook(name) => edit::<Webhooks>(tx, &(tenant, name), erase),
+        ErrorRecord::Watch(user, name) => edit::<Watches>(tx, &(tenant, user, name), erase),
+        ErrorRecord::Sink(name) => edit::<Sinks>(tx, &(tenant, name), erase),
+        ErrorRecord::Publication(layer, name) => {
+            edit::<Publications>(tx, &(tenant, layer, name), erase)
+        }
+        ErrorRecord::LineageEvent(number) => edit::<LineageEvents>(tx, &(tenant, number), erase),
     }
 }

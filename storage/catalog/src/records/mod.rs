@@ -10,6 +10,7 @@ mod control;
 mod damage;
 mod deleted_table;
 mod delivery;
+mod error_texts;
 mod fleet;
 mod gold;
 mod grants;
@@ -59,6 +60,7 @@ pub use control::{
 pub use damage::*;
 pub use deleted_table::{DeletedTable, SqlTable};
 pub use delivery::*;
+pub use error_texts::{ERASED, ErrorRecord, ErrorText, KeepsErrors};
 pub use fleet::{AppliedConfiguration, FinalUsage, MonthUsage};
 pub use gold::{Cost, GoldBuild, GoldInput, KeptFiles, Refresh};
 pub use grants::*;

@@ -6,7 +6,9 @@ use lakewright_proto::{ConnectorId, FileId, RunId, TableId, TenantId};
 use lakewright_storage::table::DataFile;
 use serde::{Deserialize, Serialize};
 
-use crate::records::{ErasureStep, GoldBuild, RewrittenFile, SealedSecret, SubjectErasure};
+use crate::records::{
+    ErasureStep, ErrorRecord, GoldBuild, RewrittenFile, SealedSecret, SubjectErasure,
+};
 
 /// A catalog record that quotes a value from a row.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,6 +23,8 @@ pub enum QuotedValue {
     History(ConnectorId, String, String),
     /// The causes of a closed month's restatements, by month and revision.
     Closing(String, u32),
+    /// The errors that another record keeps. Written from level 27.
+    Error(ErrorRecord),
 }
 
 /// Replaces the files of any day of a Gold or Platinum table.
