@@ -91,6 +91,8 @@ async fn reloaded(
 pub struct Displaced {
     /// Their addresses.
     pub records: RecordSet,
+    /// Whether they are those of a file that the user has named.
+    pub is_named_file: bool,
     /// The position of the record, if the load is a correction.
     corrects: Option<String>,
 }
@@ -138,7 +140,7 @@ impl Displaced {
                  latest load, or undo the other load",
             ));
         }
-        Ok(Self { records, corrects: Some(position) })
+        Ok(Self { records, corrects: Some(position), ..Self::default() })
     }
 
     /// Returns the corrections in effect whose positions are in the files that are loaded again.
@@ -153,7 +155,7 @@ impl Displaced {
                 records = records.with(&operation.records);
             }
         }
-        Ok(Self { records: records.without(&view.withdrawn_from(table)?), corrects: None })
+        Ok(Self { records: records.without(&view.withdrawn_from(table)?), ..Self::default() })
     }
 
     /// Adds the records of files that the load has new versions of.

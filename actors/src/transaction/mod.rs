@@ -286,7 +286,9 @@ impl Transaction {
         let reversed = if supersedes { open.number } else { 0 };
         displaced.mark(&mut files);
         let boundary = displaced.records.clone();
-        let operation = Operation { files: files.clone(), reversed, boundary, ..open.operation };
+        let replaces_file = displaced.is_named_file;
+        let operation =
+            Operation { files: files.clone(), reversed, boundary, replaces_file, ..open.operation };
         let planned = revision::of(&self.services, &table, operation, OperationState::Committed)?;
         // Its records are already in effect.
         let mut revision = Revision { release: Default::default(), ..planned };

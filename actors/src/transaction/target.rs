@@ -255,10 +255,15 @@ pub(super) fn check_order(
     {
         return Err(conflict(format!("a later version of {name} is in effect; undo that first")));
     }
-    if corrects && operation.state == State::Undone {
+    let is_redo = operation.state == State::Undone;
+    if corrects && (is_redo || operation.replaces_file) {
         for other in view.operations(table.id) {
             let other = other?;
-            if other.state == State::Committed && intersects(&other.replaced, &operation.replaced) {
+            // An undo would restore the file beside a later version, which has its records too.
+            let taken = if is_redo { &other.replaced } else { &other.boundary };
+            let is_later = is_redo || other.number.max(other.reversed) > operation.number;
+            let is_in_effect = other.state == State::Committed && other.id != id;
+            if is_later && is_in_effect && intersects(taken, &operation.replaced) {
                 return Err(conflict(format!(
                     "{} has since replaced the same file; undo that first",
                     other.summary

@@ -109,7 +109,10 @@ impl Undo {
         }
         let ledger = whole_ledger(&tx.services, &table).await?;
         let earlier = files::named(&tx.services.catalog.view(), &table, &ledger, earlier)?;
-        let mut plan = Box::pin(Self::release(tx, file, earlier.records)).await?;
+        let continued = file.question.as_ref().map(|asked| asked.continues.clone());
+        let replaced = earlier.records.with(&continued.unwrap_or_default());
+        let mut plan = Box::pin(Self::release(tx, file, replaced)).await?;
+        plan.revision.operation.replaces_file = true;
         plan.notes.push(format!("it replaces the {} records of {}", earlier.count, earlier.name));
         Ok(plan)
     }
@@ -144,7 +147,8 @@ impl Undo {
             (None, Some(asked)) if asked.choices == [Disposition::Replace] => {
                 deliveries::earlier(&tx.services.catalog.view(), &table, &held_file)?
             }
-            _ => RecordSet::default(),
+            (None, Some(asked)) => asked.continues.clone(),
+            (None, None) => RecordSet::default(),
         };
         Box::pin(Self::release(tx, held_file, replaced)).await
     }
@@ -169,6 +173,7 @@ impl Undo {
         }
         let earlier = replaced.without(&operation.records);
         operation.boundary = corrections::with_corrections(&log.operations, &earlier);
+        operation.replaces_file = false;
         let mut release = Box::pin(Self::reverse(tx, operation, true)).await?;
         release.revision.release = release.revision.release.without(&replaced);
         if let Some(pack) = held_file.followed {

@@ -85,6 +85,77 @@ def test_a_folder_does_not_bring_back_a_replaced_file(node: Server) -> None:
     assert items.text() == "a,1 a,1 b,3"
 
 
+def append(items: Folder, name: str, lines: str) -> None:
+    with (items.home / "in" / name).open("a") as file:
+        file.write(csv(lines))
+    items.read()
+
+
+def folder_with_a_replaced_file(node: Server, *rule: str) -> Folder:
+    items = Folder(node, "shop,n a,1 a,1")
+    items.read(w2="shop,n b,2 b,2")
+    if rule:
+        items.resolve(*rule)
+    items.fix("shop,n b,3", "--replace-file", "w2.csv")
+    return items
+
+
+@pytest.mark.parametrize("rule", ["", "append", "replace --slice file"])
+def test_a_replaced_file_is_held_if_it_grows(node: Server, rule: str) -> None:
+    items = folder_with_a_replaced_file(node, *rule.split())
+    node.cli("run", "start", "folder", "--full", "--follow")
+    assert (items.text(), items.held()) == ("a,1 a,1 b,3", [])
+    append(items, "w2.csv", "c,4")
+    assert (items.text(), len(items.held())) == ("a,1 a,1 b,3", 1)
+    assert items.resolve("skip") == "a,1 a,1 b,3"
+    append(items, "w2.csv", "d,5")
+    assert (items.text(), len(items.held())) == ("a,1 a,1 b,3", 1)
+
+    assert items.resolve("apply") == "a,1 a,1 b,2 b,2 b,3 c,4 d,5"
+    fix = next(of for of in node.json("undo", "items", "--list") if of["kind"] == "load")
+    assert "replaced the same file" in node.error("undo", "items", "--yes", "--run", fix["id"])
+    append(items, "w2.csv", "e,6")
+    assert (items.text(), items.held()) == ("a,1 a,1 b,2 b,2 b,3 c,4 d,5 e,6", [])
+    items.verify()
+
+
+def test_a_held_version_replaces_the_file_that_an_undo_has_restored(node: Server) -> None:
+    items = folder_with_a_replaced_file(node, "append")
+    (items.home / "in" / "w2.csv").rename(items.home / "in" / "old.csv")
+    append(items, "old.csv", "c,4")
+    assert (items.text(), items.held()) == ("a,1 a,1 b,3", ["old.csv"])
+    append(items, "old.csv", "d,5")
+    fix = next(of for of in node.json("undo", "items", "--list") if of["kind"] == "load")
+    assert items.undo("--run", fix["id"]) == "a,1 a,1 b,2 b,2"
+    assert items.resolve("apply") == "a,1 a,1 b,2 b,2 c,4 d,5"
+    items.verify()
+
+
+def test_a_changed_file_can_take_its_place_back(node: Server) -> None:
+    items = Folder(node, "id,n 11,1 12,1")
+    node.cli("load", "--name", "items", "--key", "id")
+    # The replacement has the name of the file, as a corrected download does.
+    items.upload({"w1.csv": csv("id,n 11,5")}, replace_file="w1.csv")
+    items.read(w1="id,n 11,6 12,1 13,1")
+    assert items.text() == "11,5"
+    assert items.resolve("apply", "--replace-file", "w1.csv") == "11,6 12,1 13,1"
+    items.read(w1="id,n 11,7 12,1 13,1")
+    assert (items.text(), items.held()) == ("11,7 12,1 13,1", [])
+    items.verify()
+
+
+@pytest.mark.parametrize("rule", ["--key=id", "--slice=file"])
+def test_a_load_refuses_a_replaced_file_that_has_changed(node: Server, rule: str) -> None:
+    items = Doors(node)
+    load(items, "feb.csv", "id,n 11,1 12,1", rule)
+    load(items, "fix.csv", "id,n 11,5", "--replace-file", "feb.csv")
+    grown = "id,n 11,1 12,1 13,1"
+    assert "may bring back its rows" in load(items, "feb.csv", grown)
+    assert items.rows() == [(11, 5)]
+    load(items, "feb.csv", grown, "--replace-file", "fix.csv")
+    assert items.rows() == [(11, 1), (12, 1), (13, 1)]
+
+
 def test_a_skipped_file_follows_a_later_rule_with_its_columns(node: Server) -> None:
     items = Folder(node, "shop,n a,1 a,1")
     items.read(w1="shop,n,note a,5,x a,5,y")

@@ -1,6 +1,8 @@
 //! The files that a table has received, however they arrived.
 
-use lakewright_catalog::records::{Evidence, Export, LoadedFile, Question, RecordSet};
+use lakewright_catalog::records::{
+    Disposition, Evidence, Export, LoadedFile, Question, RecordSet, Rule,
+};
 use lakewright_proto::RunId;
 use lakewright_storage::clock::now_us;
 use sha2::{Digest as _, Sha256};
@@ -46,6 +48,8 @@ pub struct Delivered {
     pub is_replaced: bool,
     /// Whether that delivery has left the table's other files in effect.
     pub is_corrected: bool,
+    /// Whether a user has named it as the file that the delivery replaces.
+    pub has_substitute: bool,
     /// Set while it is held.
     pub question: Option<Question>,
 }
@@ -76,6 +80,11 @@ impl Delivered {
             && self.file.path == format!("{:032x}", xxh3_128(path.as_bytes()))
     }
 
+    /// Returns whether it had exactly this path.
+    fn is_at(&self, path: &str) -> bool {
+        !path.is_empty() && (self.path == path || self.has_hash_of(path))
+    }
+
     fn had_no_folder(&self) -> bool {
         !self.file.source.is_empty() || self.file.path.is_empty() || self.has_hash_of(&self.path)
     }
@@ -104,6 +113,8 @@ pub struct Ledger {
     files: Vec<Delivered>,
     /// The places of the last files.
     stamps: Vec<Stamp>,
+    /// The indexes of [`Self::substituted`].
+    substituted: Vec<usize>,
     /// The records of the files that the ledger no longer has.
     pub forgotten: RecordSet,
     /// The time at which it was read, in microseconds.
@@ -120,7 +131,15 @@ impl Ledger {
         }
         let last = &files[files.len().saturating_sub(COMPARED)..];
         let stamps = last.iter().map(|old| Stamp::of(&old.path)).collect();
-        Self { files, stamps, forgotten: RecordSet::default(), now: now_us() }
+        let is_last = |at: usize| {
+            let was_applied = |later: &&Delivered| {
+                !later.records.is_empty() && (!later.is_withdrawn || later.is_replaced)
+            };
+            !files[at + 1..].iter().filter(was_applied).any(|later| files[at].is_at(&later.path))
+        };
+        let substituted =
+            (0..files.len()).filter(|at| files[*at].has_substitute && is_last(*at)).collect();
+        Self { files, stamps, substituted, forgotten: RecordSet::default(), now: now_us() }
     }
 
     /// Returns all deliveries, including those that are withdrawn.
@@ -141,6 +160,47 @@ impl Ledger {
             return None;
         }
         self.files.iter().rfind(|old| old.has_path(path)).filter(|last| is_same(last))
+    }
+
+    /// Returns the files that a user has replaced, and of which no later version has been applied.
+    pub fn substituted(&self) -> impl DoubleEndedIterator<Item = &Delivered> {
+        self.substituted.iter().map(|at| &self.files[*at])
+    }
+
+    /// Returns whether the file at a path is one of these.
+    pub fn is_substituted(&self, path: &str) -> bool {
+        self.substituted().any(|old| old.is_at(path))
+    }
+
+    /// Returns the question about a new version of such a file, which may have the rows that were
+    /// corrected. It `extends` the file at a location if it starts with its bytes.
+    pub(super) fn revival(
+        &self,
+        path: &str,
+        extends: Option<&str>,
+        rule: Rule,
+    ) -> Option<Question> {
+        // Most tables have none.
+        self.substituted.first()?;
+        let is_start = |old: &Delivered| Some(old.file.name.as_str()) == extends;
+        let start = self.files.iter().rfind(|old| is_start(old) && !old.records.is_empty());
+        if start.is_some_and(|old| !old.is_withdrawn) {
+            return None;
+        }
+        // A held version that grows again may have been renamed.
+        let held = start.and_then(|old| old.question.as_ref());
+        let inherited = held.map(|asked| asked.continues.clone()).unwrap_or_default();
+        if inherited.is_empty() && !self.substituted().any(|old| old.is_at(path) || is_start(old)) {
+            return None;
+        }
+        let reason = "it has changed since another file replaced it, and may bring back its rows";
+        let effect = match rule {
+            Rule::Append => Disposition::Append,
+            Rule::Merge => Disposition::Merge,
+            Rule::Replace(_) => Disposition::Replace,
+        };
+        let question = Question::about_file(path.to_owned(), reason.to_owned(), effect);
+        Some(Question { continues: inherited.with(&records(start)), ..question })
     }
 
     /// Returns the records in effect at a location.

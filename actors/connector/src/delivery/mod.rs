@@ -125,7 +125,7 @@ pub enum Outcome {
     Outdated(String),
     /// Nothing yet, for this reason.
     Incomplete(String),
-    /// Nothing until the table's rule is confirmed.
+    /// Nothing until a user confirms the table's rule, or decides about this file.
     Held(Question),
     /// Its records are added.
     Append,
@@ -193,6 +193,10 @@ fn outcome(policy: &Policy, ledger: &Ledger, earlier: &Earlier<'_>, file: &Incom
     let corrected = ledger.corrected(&file.path, file.content);
     if let Some(original) = corrected.filter(|old| is_checked && old.export().is_none()) {
         return Outcome::Copy(original.path.clone());
+    }
+    let revival = || ledger.revival(&file.path, file.extends.as_deref(), policy.rule);
+    if let Some(question) = is_checked.then(revival).flatten() {
+        return Outcome::Held(question);
     }
     let beginning = file.extends.as_ref().map(|location| ledger.records_at(location));
     if let Some(records) = beginning.filter(|records| !policy.is_keyed && !records.is_empty()) {

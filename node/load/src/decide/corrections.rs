@@ -38,6 +38,7 @@ impl Job<'_> {
             // A file that is skipped as a copy replaces nothing.
             if !plan.inputs.is_empty() {
                 let replaced = file.records.clone().with(versions);
+                plan.displaced.is_named_file = true;
                 plan.displaced.add_versions(&services.catalog.view(), table, &replaced)?;
             }
             return Ok(());

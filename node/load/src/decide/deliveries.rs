@@ -248,7 +248,10 @@ impl Job<'_> {
             .all(|(input, file)| input.corrected().is_some() || self.rereads(&ledger, input, file));
         // A replaced file can take its place back.
         let is_corrected = |file: &Incoming| ledger.corrected(&file.path, file.content).is_some();
-        policy.is_forced |= to.replaced_file.is_some() && files.iter().all(is_corrected);
+        let is_substituted = |file: &Incoming| ledger.is_substituted(&file.path);
+        policy.is_forced |= to.replaced_file.is_some()
+            && files.iter().all(|file| is_corrected(file) || is_substituted(file));
+        policy.is_forced |= self.options.append && files.iter().all(is_substituted);
         // Later files are compared with a replacement, which confirms no rule.
         if policy.needs_survey(files.len()) || to.replaced_file.is_some() {
             for (file, indexes) in files.iter_mut().zip(&members) {
@@ -280,9 +283,13 @@ impl Job<'_> {
                     examined.notices.push(self.client.text(notice));
                 }
                 Outcome::Incomplete(why) => {
-                    let notice = format!("warning: skipped the export of {shown}: {why}")
+                    let notice = format!("skipped the export of {shown}: {why}")
                         .advise("; if it is complete, pass {}", [Step::Reload]);
-                    examined.notices.push(self.client.text(notice));
+                    examined.notices.push(self.client.warning(notice));
+                }
+                Outcome::Held(asked) if !asked.is_about_rule() => {
+                    let error = invalid(format!("cannot load {shown}, because {}", asked.reason));
+                    return Err(error.advise("; leave it out, or pass {}", [Step::Reload]));
                 }
                 Outcome::Held(_) => {}
                 Outcome::Append | Outcome::Merge(_) | Outcome::Replace(_) => {

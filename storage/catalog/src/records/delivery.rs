@@ -164,6 +164,10 @@ pub struct Question {
     /// The estimated number of its records that restate earlier ones. Written from level 27.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub repeated: u64,
+    /// The withdrawn records that its file starts with, which applying it replaces. Written from
+    /// level 27.
+    #[serde(default, skip_serializing_if = "RecordSet::is_empty")]
+    pub continues: RecordSet,
 }
 
 impl Question {

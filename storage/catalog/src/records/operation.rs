@@ -124,6 +124,9 @@ pub struct Operation {
     pub pack_after: Option<String>,
     /// The catalog version of its last undo or redo, or 0.
     pub reversed: u64,
+    /// Whether a user has put it in the place of the file in its boundary. Written from level 27.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub replaces_file: bool,
 }
 
 impl Operation {
@@ -147,6 +150,7 @@ impl Operation {
             pack_before: None,
             pack_after: None,
             reversed: 0,
+            replaces_file: false,
         }
     }
 

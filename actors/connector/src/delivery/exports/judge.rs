@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use lakewright_catalog::records::{Export, RecordSet, Slice};
+use lakewright_catalog::records::{Export, Question, RecordSet, Slice};
 
 use super::{COMPARED_PARTS, Part};
 use super::{covers, export_date, hash_of, is_version, listing, series_of, share_series};
@@ -56,6 +56,11 @@ pub(in crate::delivery) fn judge(
     let exports = groups.into_iter().flat_map(|group| judge.split(group));
     let mut decided: Vec<Decided> = exports.map(|parts| judge.decide(parts)).collect();
     judge.keep_latest(&mut decided);
+    for export in decided.iter_mut().filter(|of| matches!(of.outcome, Outcome::Replace(_))) {
+        if let Some(question) = judge.revival(&export.files) {
+            export.outcome = Outcome::Held(question);
+        }
+    }
     decided
 }
 
@@ -201,11 +206,19 @@ impl Judge<'_> {
         self.ledger.all().iter().filter(belongs).collect()
     }
 
+    /// Returns the question about an export with a file that a user has replaced. Only a load can
+    /// force it, because a full run does not name its files.
+    fn revival(&self, parts: &[usize]) -> Option<Question> {
+        let files = parts.iter().map(|at| &self.files[*at]);
+        let mut checked = files.filter(|file| !self.policy.is_forced || file.changed != 0);
+        checked.find_map(|file| self.ledger.revival(&file.path, None, self.policy.rule))
+    }
+
     fn decide(&self, parts: Vec<usize>) -> Decided {
         let export = self.export(&parts);
         let slice = self.slice_of(&self.files[parts[0]], &export);
         let first = &self.files[parts[0]];
-        let skip = match self.policy.is_forced {
+        let skip = match self.policy.is_forced && self.revival(&parts).is_none() {
             false => self.skip(&parts, &export, &slice),
             // A full run repeats whatever it lists, whereas `--reload` names its files.
             true if first.changed != 0 => unusable_version(first, &slice),

@@ -185,6 +185,8 @@ fn assemble(
     let in_effect = log.iter().filter(|of| of.state == OperationState::Committed);
     let add_boundary = |all: RecordSet, of: &Operation| all.with(&of.boundary);
     let replaced = in_effect.clone().fold(RecordSet::default(), add_boundary);
+    let substitutes = in_effect.clone().filter(|of| of.replaces_file);
+    let substituted = substitutes.fold(RecordSet::default(), add_boundary);
     let partial = in_effect.filter(|of| of.kind != OperationKind::Replace);
     let corrected = partial.fold(RecordSet::default(), add_boundary);
     for load in log.into_iter().filter(|of| !of.files.is_empty()) {
@@ -223,6 +225,7 @@ fn assemble(
         let is_withdrawn = records.without(&withdrawn).is_empty();
         let is_replaced = is_withdrawn && records.without(&replaced).is_empty();
         let is_corrected = is_replaced && records.without(&corrected) != records;
+        let has_substitute = is_replaced && records.without(&substituted) != records;
         let ids = Some((part.id(), part.run));
         let mut file = part.file;
         let start = latest.get(&(part.shard, file.name.clone()));
@@ -261,6 +264,7 @@ fn assemble(
             is_withdrawn,
             is_replaced,
             is_corrected,
+            has_substitute,
             question: part.question,
         });
     }

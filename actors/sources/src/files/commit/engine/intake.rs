@@ -47,6 +47,8 @@ pub(crate) enum Planned {
 struct New {
     listed: FileInfo,
     extends: Option<String>,
+    /// Whether it has a bookmark, possibly under another name.
+    is_known: bool,
 }
 
 /// What a reader knows about its table and its queued files.
@@ -69,6 +71,22 @@ pub(crate) struct Intake {
 
 pub(super) fn named(name: &str) -> LoadedFile {
     LoadedFile { name: name.to_owned(), ..LoadedFile::default() }
+}
+
+/// Returns the first of some deliveries with whose bytes a file starts.
+fn first_beginning<'a>(
+    file: &SourceFile,
+    now: &FileInfo,
+    candidates: impl IntoIterator<Item = &'a Delivered>,
+) -> Result<Option<&'a Delivered>, FileError> {
+    let fitting = candidates.into_iter().filter(|old| (1..=now.size).contains(&old.file.size));
+    for old in fitting.take(COMPARED_DELIVERIES) {
+        let start = content_id(digest(file, old.file.size)?, &partition_prefix(&now.name));
+        if old.file.content == Some(start) {
+            return Ok(Some(old));
+        }
+    }
+    Ok(None)
 }
 
 impl Intake {
@@ -189,14 +207,17 @@ impl Engine {
         let overwritten: HashSet<&str> = strangers.iter().map(|f| f.name.as_str()).collect();
         let bookmarks = self.bookmarks.as_ref().filter(|_| !strangers.is_empty());
         let mut lost = bookmarks.map(|all| all.lost(&overwritten)).unwrap_or_default();
+        let mut unknown = HashSet::new();
         for listed in strangers {
             let outcome = self.follow_file(listed, Some(&mut lost), &mut new);
             if self.postpone(&listed.name, outcome)? == Some(false) {
                 new.insert(listed.name.clone(), None);
+                unknown.insert(listed.name.as_str());
             }
         }
         let in_order = files.iter().filter_map(|listed| {
-            Some(New { listed: listed.clone(), extends: new.remove(&listed.name)? })
+            let is_known = !unknown.contains(listed.name.as_str());
+            Some(New { listed: listed.clone(), extends: new.remove(&listed.name)?, is_known })
         });
         Ok(in_order.collect())
     }
@@ -286,13 +307,7 @@ impl Engine {
         };
         let mut candidates = Vec::from_iter(self.intake.ledger.files().rev().filter(is_candidate));
         candidates.sort_by_key(|old| (old.name != now.name, old.file.size != now.size));
-        for old in candidates.into_iter().take(COMPARED_DELIVERIES) {
-            let start = content_id(digest(file, old.file.size)?, &partition_prefix(&now.name));
-            if old.file.content == Some(start) {
-                return Ok(Some(old));
-            }
-        }
-        Ok(None)
+        first_beginning(file, now, candidates)
     }
 
     /// Returns whether reading only the appended bytes of a file gives each of its rows once.
@@ -362,11 +377,17 @@ impl Engine {
             // A document is one record, which each version replaces.
             let last = self.bookmarks.as_ref().and_then(|all| all.named(&now.name));
             incoming.extends = last.map(|mark| mark.label.clone());
-        } else if let Some(old) = ledger.beginning(&incoming.path, now.size) {
-            let start = content_id(digest(&file, old.file.size)?, &partition_prefix(&now.name));
-            if old.file.content == Some(start) {
-                incoming.extends = Some(old.file.name.clone());
-            }
+        } else if let Some(old) =
+            first_beginning(&file, &now, ledger.beginning(&incoming.path, now.size))?
+        {
+            incoming.extends = Some(old.file.name.clone());
+        }
+        // A copy that was skipped has an empty label.
+        if incoming.extends.as_deref().is_none_or(str::is_empty)
+            && (new.is_known || ledger.is_substituted(&incoming.path))
+            && let Some(old) = first_beginning(&file, &now, ledger.substituted().rev())?
+        {
+            incoming.extends = Some(old.file.name.clone());
         }
         Ok((now, content, incoming))
     }

@@ -46,6 +46,8 @@ struct Due {
     export: Export,
     earlier: RecordSet,
     manifest: Option<Arc<Candidate>>,
+    /// Why it is held once it has been read.
+    fault: Option<String>,
 }
 
 /// The export that is being read.
@@ -312,7 +314,15 @@ impl Engine {
             let manifest = incoming[decided.files[0]].manifest.clone();
             match (decided.outcome, decided.export, manifest) {
                 (Outcome::Replace(earlier), Some(export), manifest) => {
-                    self.slices.due.push_back(Due { files: parts, export, earlier, manifest });
+                    let due = Due { files: parts, export, earlier, manifest, fault: None };
+                    self.slices.due.push_back(due);
+                }
+                (Outcome::Held(asked), Some(export), manifest) => {
+                    // The load of a URL applies all that it names.
+                    let fault = (!self.intake.policy.is_forced).then_some(asked.reason);
+                    let earlier = RecordSet::default();
+                    let due = Due { files: parts, export, earlier, manifest, fault };
+                    self.slices.due.push_back(due);
                 }
                 (Outcome::Incomplete(why), _, Some(listed)) => {
                     self.report_incomplete(&listed, &why)
@@ -432,7 +442,7 @@ impl Engine {
         let has_changed = engine.slices.was_overtaken || !due.files.iter().all(is_as_listed);
         let fault = match engine.has_unread {
             true => Some("one of its files was not read completely".to_owned()),
-            false => due.manifest.and_then(|listed| listed.count_fault(records)),
+            false => due.fault.or(due.manifest.and_then(|listed| listed.count_fault(records))),
         };
         let name = due.files[0].0.name.clone();
         if !has_changed {
