@@ -25,6 +25,7 @@ mod deliveries;
 mod disk;
 mod ended;
 mod erasure_of_level_20;
+mod error_texts;
 mod fleet;
 mod folding;
 mod gold;

@@ -7,6 +7,7 @@
 //!   change with `Tx::supports`.
 
 use lakewright_proto::{Advice, Feature};
+use lakewright_storage::pack;
 use lakewright_storage::table::IndexRun;
 
 use super::*;
@@ -17,6 +18,12 @@ fn of_runs(runs: &[IndexRun]) -> Feature {
 
 fn of_roles<'a>(roles: impl IntoIterator<Item = &'a crate::records::Role>) -> Feature {
     Feature::Version2.when(roles.into_iter().any(|role| role.is_automation()))
+}
+
+/// The proposer has just parsed the pack, so it is normally cached. No release reads an invalid one.
+fn of_pack(record: &crate::records::Pack) -> Feature {
+    let files = record.files.iter().map(|file| (file.path.clone(), file.content.clone()));
+    pack::Pack::parse(&Vec::from_iter(files)).map_or(Feature::Base, |parsed| parsed.feature())
 }
 
 impl Command {
@@ -66,19 +73,7 @@ impl Command {
             Self::CommitTables(_) | Self::LockRows(_) => Feature::Version2,
             Self::Configure(_) | Self::NoteApplied(..) => Feature::Version2,
             Self::NoteLineage(_, crate::records::LineageFact::TestOf(_)) => Feature::Version2,
-            Self::PutPack(pack) => Feature::Version2.when(pack.files.iter().any(|file| {
-                let text = String::from_utf8_lossy(&file.content).replace(['"', '\''], "");
-                let keys = [
-                    "format: nanoseconds",
-                    "type: nanoseconds",
-                    " lock:",
-                    "closes: false",
-                    " loose_names:",
-                    "is: in_currency",
-                    "format: month",
-                ];
-                keys.iter().any(|key| text.contains(key))
-            })),
+            Self::PutPack(pack) | Self::ReplacePack(_, _, pack, _) => of_pack(pack),
             Self::Lifecycle(LifecycleCommand::SetPolicy { new, .. }) => {
                 Feature::Version2.when(new.expires_undecided)
             }
@@ -88,6 +83,11 @@ impl Command {
             Self::Operation(OperationCommand { step: OperationStep::SetEncoding(_), .. }) => {
                 Feature::Version2
             }
+            Self::Operation(OperationCommand { step: OperationStep::Revise(revision), .. }) => {
+                Feature::Version2.when(revision.operation.replaces_file)
+            }
+            Self::Subject(SubjectCommand::Clear(_, _, values)) => Feature::Version2
+                .when(values.iter().any(|value| matches!(value, QuotedValue::Error(_)))),
             _ => Feature::Base,
         }
     }

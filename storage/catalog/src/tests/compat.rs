@@ -53,6 +53,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v027", 27),
     ("v028", 27),
     ("v029", 27),
+    ("v030", 27),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -235,6 +236,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend(super::fleet::samples());
     out.extend(super::alerts::samples());
     out.extend(super::mail::samples());
+    out.extend([super::error_texts::sample(), compat_samples::replacement_of_a_file()]);
     let test = LineageFact::TestOf("graph".into());
     out.push(compat_samples::command("NoteLineage-test-of", Command::NoteLineage(tenant(), test)));
     out.extend(compat_samples::migrations());

@@ -509,3 +509,21 @@ pub(super) fn migrations() -> Vec<(String, Vec<u8>)> {
         command("NoteBuiltinPack", followed),
     ]
 }
+
+/// The revision that puts a load in the place of one file.
+pub(super) fn replacement_of_a_file() -> (String, Vec<u8>) {
+    let run = RunId(id(2));
+    let load = Operation::new(run, OperationKind::Load, "u", "s".into());
+    let revision = Revision {
+        operation: Operation { replaces_file: true, ..load },
+        from_pack: "p1".into(),
+        pack: "p1".into(),
+        tables: Vec::new(),
+        withdraw: RecordSet::default(),
+        release: RecordSet::default(),
+        upto: CommitSeq(3),
+    };
+    let step = OperationStep::Revise(revision.into());
+    let revise = OperationCommand { tenant: tenant(), table: "t".into(), id: run, step };
+    command("Operation-revise-file", Command::Operation(revise))
+}

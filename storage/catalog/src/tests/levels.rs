@@ -74,6 +74,20 @@ async fn advice_reaches_the_log_only_when_every_node_can_decode_it() {
 }
 
 #[test]
+fn a_pack_needs_the_feature_of_its_settings() {
+    let entity = "name: t, table: t, streams: [t], key: {path: $.id}";
+    let fields = "fields: [{name: id, type: string, from: $.id}]";
+    for (setting, feature) in [("", Feature::Base), (",loose_names: true", Feature::Version2)] {
+        let text = format!("pack: p # lock: no\nentities: [{{{entity}, {fields}{setting}}}]");
+        let mut record = pack();
+        record.files[0].content = text.into();
+        assert_eq!(Command::PutPack(record.clone()).feature(), feature);
+        let replace = Command::ReplacePack(tenant(), "p0".into(), record, Vec::new());
+        assert_eq!(replace.feature(), feature);
+    }
+}
+
+#[test]
 fn removed_nodes_do_not_lower_the_cluster_level() {
     let mut w = World::new();
     for n in 1..=2 {

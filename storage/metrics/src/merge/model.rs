@@ -55,7 +55,7 @@ impl Draft<'_> {
             key: shape.key.clone(),
             step: raw.step,
             until_today: raw.until_today,
-            stays_open: raw.stays_open,
+            stays_open: raw.closes == Some(false),
             origin: raw.origin.clone(),
             ..Model::default()
         };

@@ -48,7 +48,7 @@ pub(crate) struct RawModel {
     pub(crate) time: Option<Located<String>>,
     pub(crate) step: Option<Grain>,
     pub(crate) until_today: bool,
-    pub(crate) stays_open: bool,
+    pub(crate) closes: Option<bool>,
     pub(crate) dimensions: Vec<RawDimension>,
     /// The column, the word and its condition.
     pub(crate) words: Vec<(String, String, Located<Sql>)>,
@@ -192,7 +192,9 @@ impl Parsed {
     pub(crate) fn needs_version_2(&self) -> bool {
         let is_extended = |raw: &RawUnconverted| raw.table.is_some() || !raw.converted.is_empty();
         self.models.iter().any(|model| {
-            !model.lacks_rate.is_empty() || model.unconverted.as_ref().is_some_and(is_extended)
+            model.closes.is_some()
+                || !model.lacks_rate.is_empty()
+                || model.unconverted.as_ref().is_some_and(is_extended)
         })
     }
 
@@ -298,7 +300,7 @@ fn model(file: &Origin, node: &Node) -> Result<RawModel, LineError> {
         time,
         step: value(step),
         until_today: until.is_some(),
-        stays_open: value(node.optional("closes", flag)?) == Some(false),
+        closes: value(node.optional("closes", flag)?),
         dimensions: dimensions(node)?,
         words,
         detail: node.get("detail").map(detail).transpose()?,

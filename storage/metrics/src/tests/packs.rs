@@ -143,3 +143,11 @@ fn conflicts_are_attributed_to_the_later_pack() {
         assert!(faults[0].message.contains("a/metrics.yaml:1"));
     }
 }
+
+#[test]
+fn the_key_closes_needs_upgraded_nodes() {
+    for (key, is_new) in [("label: 'closes: false'", false), ("closes: true", true)] {
+        let models = format!("models: [{{name: owners, table: owner, {key}}}]");
+        assert_eq!(source("p", &[("metrics.yaml", &models)]).parsed.needs_version_2(), is_new);
+    }
+}
