@@ -12,7 +12,7 @@ import pyarrow.flight
 import pytest
 
 from flightwire import Raw, message, read
-from lake import Node, generate
+from lake import Node, generate, wait_until
 
 TABLE = "partner_central_opportunity"
 SHOP = """

@@ -10,8 +10,7 @@ use std::ops::ControlFlow;
 
 use datafusion::sql::parser::Statement;
 use datafusion::sql::sqlparser::ast::{
-    Expr, Ident, ObjectName, Query, Select, SelectItem, SetExpr, TableFactor, Visit, Visitor,
-    visit_relations,
+    Expr, Ident, ObjectName, Query, Select, SelectItem, SetExpr, TableFactor, Visitor,
 };
 use datafusion::sql::sqlparser::keywords::Keyword;
 use datafusion::sql::sqlparser::tokenizer::Token;
@@ -23,6 +22,7 @@ use lakewright_metrics::report::{Block, Saved};
 use lakewright_proto::quote;
 use lakewright_query::views::base;
 use lakewright_sql::statement::Sql;
+use lakewright_sql::walk::{Walk, visit_relations};
 
 /// The console page of a saved query, whose text is in the parameter `q`.
 const SQL_PAGE: &str = "/sql?";
@@ -154,7 +154,7 @@ fn is_table(relation: &ObjectName, name: &SqlName) -> bool {
         }
 }
 
-fn has_relation(node: &impl Visit, is_wanted: impl Fn(&ObjectName) -> bool) -> bool {
+fn has_relation(node: &impl Walk, is_wanted: impl Fn(&ObjectName) -> bool) -> bool {
     let search = visit_relations(node, |relation| match is_wanted(relation) {
         true => ControlFlow::Break(()),
         false => ControlFlow::Continue(()),
@@ -184,7 +184,7 @@ impl Usage {
             return Self { has_name: true, has_wildcard: false };
         };
         let mut search = ColumnSearch { name, column, has_index, seen: Seen::default() };
-        let ControlFlow::Continue(()) = statement.visit(&mut search);
+        let ControlFlow::Continue(()) = statement.walk(&mut search);
         let Seen { is_unqualified, qualifiers, foreign, related, has_wildcard, .. } = search.seen;
         let is_qualified =
             qualifiers.iter().any(|alias| related.contains(alias) || !foreign.contains(alias));

@@ -112,7 +112,7 @@ fn digests(exported: Vec<pb::ConfigurationFile>) -> Result<Digests, Error> {
         } else if relation_folder(&path).is_some() || WHOLE.contains(&path.as_str()) {
             digests.insert(path, digest([content.as_str()]));
         } else if !UNTRACKED.contains(&path.as_str()) {
-            let document = serde_yaml_ng::from_str(&content).unwrap_or_default();
+            let document: Value = serde_yaml_ng::from_str(&content).unwrap_or_default();
             for (place, value) in entries(&path, &document) {
                 digests.insert(place, digest([super::files::yaml(value)?.as_str()]));
             }

@@ -51,7 +51,7 @@ pub(crate) fn select(files: &mut Vec<LocalFile>) -> Vec<String> {
     let orphan = orphan.map(|part| format!("skipped {}: its period has no manifest", part.name));
     let mut warnings = Vec::from_iter(orphan);
     let mut current = HashMap::new();
-    warnings.extend(manifests.faults().map(|fault| fault.to_string()));
+    warnings.extend(manifests.faults());
     for export in manifests.exports(&parts) {
         if let Some(why) = &export.awaits {
             warnings.push(format!("skipped the latest export of a period: {why}"));

@@ -115,6 +115,12 @@ def test_malformed_record_without_a_key_is_corrected_once(
     assert client.post(link, {"value": values}).status == 400
 
 
+def test_a_notice_about_lost_data_is_a_warning(client: Client) -> None:
+    page = upload(client, {"cut.json": '[{"id": 7}, {"id": 9},'})
+    (notice,) = (part for part in page.text.split("<div class=") if "file ends within" in part)
+    assert notice.startswith('"notice lines warn"') and "warning: " not in notice
+
+
 def test_archives_encodings_and_unreadable_files_are_previewed(client: Client) -> None:
     archive = io.BytesIO()
     with zipfile.ZipFile(archive, "w") as members:
