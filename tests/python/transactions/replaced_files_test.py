@@ -108,6 +108,10 @@ def test_a_replaced_file_is_held_if_it_grows(node: Server, rule: str) -> None:
     append(items, "w2.csv", "c,4")
     assert (items.text(), len(items.held())) == ("a,1 a,1 b,3", 1)
     assert items.resolve("skip") == "a,1 a,1 b,3"
+    if not rule:
+        node.kill()
+        node.start()
+        node.cli("table", "rebuild", "items")
     append(items, "w2.csv", "d,5")
     assert (items.text(), len(items.held())) == ("a,1 a,1 b,3", 1)
 
