@@ -29,7 +29,10 @@ def write_first_day(owner: Database) -> None:
     owner.sql(OPEN)
     for table in "lead", "other", "daily":
         owner.sql(f"CREATE TABLE {table} (id int, mail text)")
-        with owner.connect() as connection, connection.cursor().copy(f"COPY {table} FROM STDIN") as copy:
+        with (
+            owner.connect() as connection,
+            connection.cursor().copy(f"COPY {table} FROM STDIN") as copy,
+        ):
             copy.write_row((1, MAIL))
     owner.sql(f"CREATE TABLE sown (id int, mail text); INSERT INTO sown VALUES (1, '{MAIL}')")
     [(seed,)] = owner.sql("SELECT min(tablename) FROM pg_tables WHERE tablename ~ '^seed_sown'")

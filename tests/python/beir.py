@@ -42,7 +42,12 @@ def scores(node, folder, model):
     index = f"search: [{{name: note_text, table: note, text: [title, body], model: {model}}}]"
     installed(node, node.dir / "pack", index)
     notes = (
-        {"id": str(document["_id"]), "at": 1, "title": document.get("title"), "body": document["text"]}
+        {
+            "id": str(document["_id"]),
+            "at": 1,
+            "title": document.get("title"),
+            "body": document["text"],
+        }
         for document in lines(folder / "corpus.jsonl")
     )
     feed(node, "corpus.ndjson", *notes)

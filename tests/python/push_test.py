@@ -133,7 +133,9 @@ def test_a_sender_is_told_to_wait_while_too_much_is_unread(node):
     def refusal():
         address = f"http://{node.addresses()['admin']}/push/acme/shop"
         try:
-            urllib.request.urlopen(urllib.request.Request(address, b'{"id": 2}', authorized)).close()
+            urllib.request.urlopen(
+                urllib.request.Request(address, b'{"id": 2}', authorized)
+            ).close()
         except urllib.error.HTTPError as e:
             return e.code, e.headers["Retry-After"]
 

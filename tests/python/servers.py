@@ -57,7 +57,9 @@ def served(command, port, host="127.0.0.1", **how):
 def kinesalite():
     (port,) = free_ports(1)
     module = ROOT / ".node" / "node_modules" / "kinesalite"
-    server_code = f"require('{module}')({{createStreamMs: 50, updateStreamMs: 50, shardLimit: 100}})"
+    server_code = (
+        f"require('{module}')({{createStreamMs: 50, updateStreamMs: 50, shardLimit: 100}})"
+    )
     return served(["node", "-e", f"{server_code}.listen({port}, '127.0.0.1')"], port)
 
 
@@ -101,7 +103,10 @@ def opensearch():
             "OPENSEARCH_JAVA_OPTS": "-Xms256m -Xmx256m -XX:TieredStopAtLevel=1",
             "OPENSEARCH_TMPDIR": directory,
         }
-        command = [private_home / "bin" / "opensearch", *(f"-E{k}={v}" for k, v in settings.items())]
+        command = [
+            private_home / "bin" / "opensearch",
+            *(f"-E{k}={v}" for k, v in settings.items()),
+        ]
         with served(command, port, env=env, cwd=directory, **owner) as address:
             yield address
 

@@ -63,7 +63,9 @@ class OpenSearch:
 
     def rows(self):
         self.call("POST", "/_refresh")
-        documents = (hit["_source"] for hit in self.call("GET", "/_search?size=5000")["hits"]["hits"])
+        documents = (
+            hit["_source"] for hit in self.call("GET", "/_search?size=5000")["hits"]["hits"]
+        )
         return [(row["source_key"], row["text"], row["embedding"]) for row in documents]
 
     def add_foreign(self):

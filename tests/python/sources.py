@@ -255,9 +255,13 @@ class Kinesis(Source):
         """Splits its one shard, or merges its two."""
         first, *other = self.open_shards()
         if other:
-            self.streams.merge_shards(**self.named, ShardToMerge=first, AdjacentShardToMerge=other[0])
+            self.streams.merge_shards(
+                **self.named, ShardToMerge=first, AdjacentShardToMerge=other[0]
+            )
         else:
-            self.streams.split_shard(**self.named, ShardToSplit=first, NewStartingHashKey=str(2**127))
+            self.streams.split_shard(
+                **self.named, ShardToSplit=first, NewStartingHashKey=str(2**127)
+            )
         self.open_shards()
 
     def away(self):

@@ -147,7 +147,9 @@ def test_a_tap_goes_on_where_the_last_commit_was(tmp_path):
         log = tmp_path / "begun"
         assert created(node, "tap-numbers", {"log": str(log)}).returncode == 0
         # The tap says that prices may have decimals, though none has.
-        inferred = node.cli("pack", "infer", "--tenant", "acme", "--connector", "crm", as_json=False)
+        inferred = node.cli(
+            "pack", "infer", "--tenant", "acme", "--connector", "crm", as_json=False
+        )
         assert "from: '$.price', type: 'decimal(38,6)'" in inferred.stdout, inferred.stdout
         pinned(node, tmp_path / "numbers", PACK)
         node.kill()

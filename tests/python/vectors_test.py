@@ -231,7 +231,9 @@ def test_clusters_keep_their_numbers_as_members_come(node, tmp_path, model):
         feed(node, f"{first}.ndjson", *records)
         table_exists = "SELECT 1 FROM information_schema.tables WHERE table_name = 'groups'"
         rows = "SELECT member, cluster_id, label, size, rank FROM platinum.groups"
-        wait_until("all are grouped", lambda: node.sql(table_exists) and len(node.sql(rows)) == last, 60)
+        wait_until(
+            "all are grouped", lambda: node.sql(table_exists) and len(node.sql(rows)) == last, 60
+        )
         return {int(member[1:]): rest for member, *rest in node.sql(rows)}
 
     before = grouped(0, 30)

@@ -75,7 +75,9 @@ class HubSpot(Server):
     def shown(self, kind, key, properties):
         record = self.objects[kind][key]
         chosen = {name: record["properties"].get(name) for name in properties}
-        metadata = {name: value for name, value in record.items() if name not in ("to", "properties")}
+        metadata = {
+            name: value for name, value in record.items() if name not in ("to", "properties")
+        }
         return {"id": key, "properties": chosen, **metadata}
 
     def answer(self, path, asked, body, headers):

@@ -231,7 +231,10 @@ class Handler(BaseHTTPRequestHandler):
         if operation == "SearchAgreements":
             key = next(f["values"][0] for f in asked["filters"] if f["name"] == "AgreementType")
         if f"Credential={shop.credential}" not in self.headers["authorization"]:
-            status, payload = 403, {"__type": "UnrecognizedClientException", "message": "No such key"}
+            status, payload = (
+                403,
+                {"__type": "UnrecognizedClientException", "message": "No such key"},
+            )
         elif shop.throttled > 0:
             shop.throttled -= 1
             status, payload = 429, {"__type": "ThrottlingException", "message": "Rate exceeded"}
@@ -274,7 +277,9 @@ def shop():
         marketplace.product(
             f"prod-{number}", f"Tool {number}", f"2025-12-0{number}T00:00:00Z", f"code-{number}"
         )
-    marketplace.offer("offer-1", "prod-1", ["LegalTerm", "UsageBasedPricingTerm"], "2026-01-03T00:00:00Z")
+    marketplace.offer(
+        "offer-1", "prod-1", ["LegalTerm", "UsageBasedPricingTerm"], "2026-01-03T00:00:00Z"
+    )
     marketplace.offer(
         "offer-2", "prod-1", ["FixedUpfrontPricingTerm"], "2026-01-04T00:00:00Z", ["012345678901"]
     )

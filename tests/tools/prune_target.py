@@ -121,7 +121,9 @@ def read_workspace() -> Workspace:
     metadata = output_of("cargo", "metadata", "--frozen", "--no-deps", "--format-version=1")
     members = json.loads(metadata)["packages"]
     selections = [["--workspace"], ["--workspace", "--edges=no-dev"]]
-    selections += [["-p", member["name"], "--all-features"] for member in members if member["features"]]
+    selections += [
+        ["-p", member["name"], "--all-features"] for member in members if member["features"]
+    ]
     variants = defaultdict(set)
     # Without a target, Cargo lists only one of a crate's builds for the host and for the target.
     options = (
@@ -196,7 +198,9 @@ def candidates(profile: Path, workspace: Workspace) -> Iterator[Candidate]:
     yield from (Candidate("obsolete", unit.paths()) for unit in obsolete)
 
     # The mirror, another checkout and a change of dependencies each give a crate a new hash.
-    member_units = [unit for unit in units if unit.package in workspace.members and unit not in obsolete]
+    member_units = [
+        unit for unit in units if unit.package in workspace.members and unit not in obsolete
+    ]
     member_units.sort(key=lambda unit: unit.built_at)
     newest = {
         (unit.package, unit.kind, unit.record.get("profile"), unit.record.get("features")): unit

@@ -2,6 +2,8 @@
 //!
 //! `src/output/derived.rs` states the conventions. Generated code needs no descriptors at run time.
 
+#![expect(clippy::print_stdout, reason = "Cargo reads the output of a build script")]
+
 mod messages;
 
 use std::error::Error;

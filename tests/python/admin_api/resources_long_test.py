@@ -31,12 +31,18 @@ def report(title: str, n: int) -> str:
 def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
     node, tenant_api, system = api
     config = {"url": str(node.source), "stream": "opportunity"}
-    tenant_api("CreateConnector", name="c", kind="CONNECTOR_KIND_FILES", config_json=json.dumps(config))
-    tenant_api("CreateConnector", name="p", kind="CONNECTOR_KIND_PUSH", config_json='{"stream": "s"}')
+    tenant_api(
+        "CreateConnector", name="c", kind="CONNECTOR_KIND_FILES", config_json=json.dumps(config)
+    )
+    tenant_api(
+        "CreateConnector", name="p", kind="CONNECTOR_KIND_PUSH", config_json='{"stream": "s"}'
+    )
     user = tenant_api("CreateUser", email="u@acme.example", roles=["ROLE_ANALYST"])["id"]
     saved = tenant_api("SaveBookmark", name="w", address="/sql?q=SELECT+1")["id"]
     packs = [
-        tenant_api("ConfigurePack", pack="aws-partner", settings=[{"name": "grace_days", "value": days}])
+        tenant_api(
+            "ConfigurePack", pack="aws-partner", settings=[{"name": "grace_days", "value": days}]
+        )
         for days in "567"
     ]
     mailed = tenant_api("SaveReport", definition=report("mailed", 1))["id"]

@@ -18,7 +18,9 @@ DAY = 86_400
 
 def assert_published(shop: Shop, table: str) -> str:
     """Compares a table and its changes with outside readers, and returns the table's path."""
-    paths = {published["table"]: published["path"] for published in shop.node.json("table", "publish")}
+    paths = {
+        published["table"]: published["path"] for published in shop.node.json("table", "publish")
+    }
     for name in (f"silver.{table}", f"silver.{table}__changes"):
         columns = ", ".join(c["name"] for c in shop.node.json("table", "describe", name)["columns"])
         with shop.node.connect() as connection, connection.cursor() as cursor:

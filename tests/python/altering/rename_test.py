@@ -31,7 +31,9 @@ def test_saved_items_prevent_a_rename_that_would_break_them(shop: Shop) -> None:
         # Private items neither prevent a rename nor show in its refusal.
         spare = "/sql?" + urlencode({"q": "SELECT spare FROM parts"})
         colleague_api("SaveBookmark", name="Secret", address=spare)
-        colleague_api("SaveReport", definition=yaml.safe_dump(REPORT | {"title": "Own", "shared": False}))
+        colleague_api(
+            "SaveReport", definition=yaml.safe_dump(REPORT | {"title": "Own", "shared": False})
+        )
 
         refusal = shop.refused("rename", "parts", "stock")
         assert all(item in refusal for item in ('"Counts"', 'report "Stock"', '"Weight"')), refusal

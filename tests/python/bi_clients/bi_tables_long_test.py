@@ -49,7 +49,9 @@ def test_sqlalchemy_reflection(twins: Twins, table: str) -> None:
     actual, expected = (sqlalchemy.inspect(engine(login)) for login in (twins.lake, twins.postgres))
     constraints = ["pk_constraint", "foreign_keys", "unique_constraints", "check_constraints"]
     for subject in ["columns", "indexes", "table_comment", *constraints]:
-        lake, postgres = (repr(getattr(i, f"get_{subject}")(table, "shop")) for i in (actual, expected))
+        lake, postgres = (
+            repr(getattr(i, f"get_{subject}")(table, "shop")) for i in (actual, expected)
+        )
         assert lake == postgres, subject
     assert sorted(actual.get_sequence_names("shop")) == sorted(expected.get_sequence_names("shop"))
 

@@ -13,7 +13,9 @@ def with_asyncpg(url: str) -> object:
     async def read() -> object:
         async with asyncpg.create_pool(url, min_size=1, max_size=1) as pool:
             # `set_type_codec` makes this check for a type that it does not know.
-            json_type = await pool.fetchrow(asyncpg.introspection.TYPE_BY_NAME, "json", "pg_catalog")
+            json_type = await pool.fetchrow(
+                asyncpg.introspection.TYPE_BY_NAME, "json", "pg_catalog"
+            )
             assert asyncpg.introspection.is_scalar_type(json_type)
             await pool.execute("SET TIME ZONE 'Asia/Tokyo'")
             # The pool resets the connection between calls.

@@ -167,7 +167,10 @@ def test_objects_are_listed_with_their_columns(node: Node, client: Client) -> No
     assert columns(catalog_filter=node.slug, db_schema_filter="gold", table_name_filter="t") == both
     assert columns(table_name_filter="t", column_name_filter="note") == both[1:]
     assert columns(catalog_filter="elsewhere") == columns(db_schema_filter="absent") == []
-    assert [field.nullable for field in client.connection.adbc_get_table_schema("t")] == [True, False]
+    assert [field.nullable for field in client.connection.adbc_get_table_schema("t")] == [
+        True,
+        False,
+    ]
     assert client.connection.adbc_current_catalog == node.slug
     client.connection.adbc_current_db_schema = "gold"
     assert client.connection.adbc_current_db_schema == "gold"

@@ -17,7 +17,9 @@ def test_copied_and_changed_rows_give_the_same_answers(replicate: Callable[..., 
         for connection in both:
             connection.execute("SET TimeZone = 'Europe/Berlin'")
         verdicts = {sql: sides.compare(sql) for sql in QUERIES}
-        faults = [f"{sql}\n{verdict}" for sql, verdict in verdicts.items() if verdict.kind != "same"]
+        faults = [
+            f"{sql}\n{verdict}" for sql, verdict in verdicts.items() if verdict.kind != "same"
+        ]
         assert not faults, "\n".join(faults)
         sql = f"SELECT {COLUMNS} FROM trip ORDER BY id"
         actual, expected = (side.execute(sql, binary=True).fetchall() for side in both)

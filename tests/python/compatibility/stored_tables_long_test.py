@@ -16,7 +16,9 @@ def test_a_released_seed_and_model_can_be_changed(tmp_path: Path) -> None:
     with node:
         seeds = "SELECT tablename FROM pg_tables WHERE tablename LIKE 'seed_stag%' ORDER BY 1"
         tenants = {token: Database(node.postgres(token)) for token in manifest["tokens"].values()}
-        token, seed = next((key, row[0]) for key, database in tenants.items() for row in database.sql(seeds))
+        token, seed = next(
+            (key, row[0]) for key, database in tenants.items() for row in database.sql(seeds)
+        )
         tenants[token].sql(
             "INSERT INTO staging.shifts VALUES (2, '09:00', '1 day', '2026-04-01')",
             "UPDATE staging.shifts SET length = length * 2 WHERE id = 1",

@@ -90,7 +90,9 @@ def test_a_policy_blocks_a_pack_unless_it_changes_too(lake: Node) -> None:
 
     def policy(column: str) -> dict[str, object]:
         rule = {"to": ["staff"], "using": f"{column} > 5"}
-        return {"access/policies.yaml": {"gold.regions": {"enabled": True, "policies": {"p": rule}}}}
+        return {
+            "access/policies.yaml": {"gold.regions": {"enabled": True, "policies": {"p": rule}}}
+        }
 
     tenant.apply({"access/groups.yaml": {"staff": {}}} | policy("total"))
     renamed = shop({"regions.sql": TOTALS.replace("total", "n")})
@@ -121,5 +123,7 @@ def test_a_built_in_pack_gives_way_to_a_table_of_the_same_apply(tenant: Tenant) 
     files = {"packs/shop/entities.yaml": entities, "packs/aws-partner/builtin.yaml": ""}
     assert tenant.apply(files) == ["create pack shop", "create pack aws-partner"]
     assert tenant.apply(files) == [] and rows(tenant, "SELECT email FROM subscription") == []
-    clash = {"packs/other/entities.yaml": entities.replace("shop", "other").replace("Sale", "Other")}
+    clash = {
+        "packs/other/entities.yaml": entities.replace("shop", "other").replace("Sale", "Other")
+    }
     assert "belongs to entity Sale" in tenant.refused(clash)

@@ -135,7 +135,9 @@ def test_a_plan_tells_who_gains_what_is_rebuilt_and_what_moves(lake: Node) -> No
         "group staff, ann@example.com: gains note in silver.sale",
         "group staff, ann@example.com: loses email in silver.sale",
     }
-    assert [(effect["action"], effect["records"]) for effect in effects["tables"]] == [("add_columns", 2)]
+    assert [(effect["action"], effect["records"]) for effect in effects["tables"]] == [
+        ("add_columns", 2)
+    ]
     definitions = [(effect["action"], effect["name"]) for effect in effects["definitions"]]
     assert definitions == [("rebuild", "regions"), ("change", "sales.total")]
     assert [(effect["before"], effect["after"]) for effect in effects["metrics"]] == [("15", "16")]

@@ -50,7 +50,9 @@ def share(tenant: Tenant, defined: Defined, rng: random.Random) -> None:
         f"CREATE POLICY small ON sale AS RESTRICTIVE USING (amount < {rng.randint(30, 90)})",
         'CREATE POLICY listed ON sale TO "All staff" USING (id IN (SELECT id FROM z_large))',
     ]
-    tenant.run("sql", "; ".join(statements + [statement for statement in optional if rng.random() < 0.7]))
+    tenant.run(
+        "sql", "; ".join(statements + [statement for statement in optional if rng.random() < 0.7])
+    )
     if rng.random() < 0.5:
         # A SQL table is data, so the copy has only its rules.
         tenant.run("sql", "CREATE TABLE notes AS SELECT 1 AS id, 'x' AS body")

@@ -85,7 +85,9 @@ class Tenant:
 
     def history(self) -> list[Any]:
         """Returns the audit entries of the tenant's own users, which every change adds to."""
-        return [entry for entry in self.json("audit", "--limit", "1000") if self.email in str(entry)]
+        return [
+            entry for entry in self.json("audit", "--limit", "1000") if self.email in str(entry)
+        ]
 
     def token_of(self, email: str) -> str:
         return str(self.json("token", "create", "--user", email)["secret"])

@@ -212,7 +212,9 @@ def test_bars_stack_only_what_adds_up(shop: Shop) -> None:
     ]
     buyers = defaultdict(set)
     for sale in [*SALES, UNPRICED]:
-        buyers[f"{sale['reseller'] or 'Direct'}, {STAGES[sale['stage']]}"].add(sale["customer_name"])
+        buyers[f"{sale['reseller'] or 'Direct'}, {STAGES[sale['stage']]}"].add(
+            sale["customer_name"]
+        )
     assert marks(shown["Buyers"]) == {name: str(len(members)) for name, members in buyers.items()}
     assert len(places["Averages"]) == len(places["Ratios"]) == len(buyers)
 

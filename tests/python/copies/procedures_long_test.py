@@ -323,7 +323,9 @@ def test_another_endpoint_is_the_same_place_if_both_answer(
 
 
 def test_a_lake_without_a_recorded_place(stack: ExitStack, tmp_path: Path) -> None:
-    recorded, manifest = opened(ROOT / "tests/compat/0.4" / ARCHIVE, tmp_path / "recorded", "stopped")
+    recorded, manifest = opened(
+        ROOT / "tests/compat/0.4" / ARCHIVE, tmp_path / "recorded", "stopped"
+    )
     # Release 0.4 left its place only in its Iceberg tables, so the original must return there.
     metadata = json.loads(next(recorded.lake.rglob("*.metadata.json")).read_text())
     directory = Path(metadata["location"].removeprefix("file://").partition("/node/lake/")[0])

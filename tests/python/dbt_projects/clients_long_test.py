@@ -142,7 +142,9 @@ def test_parameter_types(ours: Tenant, theirs: Database) -> None:
     with ours.connect() as connection, theirs.connect() as reference:
         for c in (connection, reference):
             c.execute("CREATE TABLE t (n int, day date, id uuid)")
-        actual, expected = ({sql: types(c, sql) for sql in PARAMETERS} for c in (connection, reference))
+        actual, expected = (
+            {sql: types(c, sql) for sql in PARAMETERS} for c in (connection, reference)
+        )
     assert actual == expected
 
 

@@ -110,7 +110,11 @@ def run(database: Database, begin: str, schedule: str) -> Outcome:
                     break
             else:
                 step.result()
-    outcome.reads = {name: transaction.reads for name, transaction in running.items() if transaction.has_committed}
+    outcome.reads = {
+        name: transaction.reads
+        for name, transaction in running.items()
+        if transaction.has_committed
+    }
     outcome.rows = sorted(database.sql(ALL))
     return outcome
 

@@ -114,7 +114,9 @@ def test_a_ctid_has_postgresqls_type_and_order(ours: Tenant) -> None:
         query = "SELECT ctid FROM t WHERE n = 30000"
         cursor = c.execute(query)
         [(text,)] = cursor
-        assert [(column.name, column.type_code) for column in cursor.description or []] == [("ctid", 27)]
+        assert [(column.name, column.type_code) for column in cursor.description or []] == [
+            ("ctid", 27)
+        ]
         block, offset = map(int, re.findall(r"\d+", text))
         [(binary,)] = c.execute(query, binary=True)
         assert binary == block.to_bytes(4) + offset.to_bytes(2)

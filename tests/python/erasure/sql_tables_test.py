@@ -77,7 +77,9 @@ def test_unrelated_rows_are_kept_and_listed(club: Club, node: Node) -> None:
     }
     plan = node.json("erase", "plan", "--subject", club.email)
     assert (matches(plan), plan["holds"]) == (expected, [])
-    removed = {entry["table"]: entry["rows"] for entry in plan["tables"] if "gold." in entry["table"]}
+    removed = {
+        entry["table"]: entry["rows"] for entry in plan["tables"] if "gold." in entry["table"]
+    }
     assert removed == {"gold.payroll": 1, "gold.constant": 1}
     shown = node.cli("erase", "plan", "--subject", club.email, as_json=False).stderr
     assert "kept in gold.budget: 2 rows" in shown

@@ -160,7 +160,9 @@ def test_a_converted_amount_is_traced_through_marts(node: Node) -> None:
 def test_answers_and_reports_show_the_parts(node: Node) -> None:
     notice = node.cli("metric", "query", "spend", as_json=False).stderr
     assert f"unknown without an exchange rate for EUR and GBP; its parts are {PARTS}" in notice
-    [report] = [listed["id"] for listed in node.json("report", "list") if listed["title"] == "Spend"]
+    [report] = [
+        listed["id"] for listed in node.json("report", "list") if listed["title"] == "Spend"
+    ]
     table = node.cli("report", "show", report, as_json=False).stdout
     page = Site(node).http(node.token).get(f"/reports/{report}").text
     for text in (table, page):

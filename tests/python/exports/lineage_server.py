@@ -81,7 +81,9 @@ class LineageServer(ThreadingHTTPServer):
         """Waits for an event of a job, and returns the validated events of its run."""
 
         def ended() -> list[str]:
-            matching = [e for e in self.events if (e["job"]["name"], e["eventType"]) == (job, until)]
+            matching = [
+                e for e in self.events if (e["job"]["name"], e["eventType"]) == (job, until)
+            ]
             return [e["run"]["runId"] for e in matching if run in (None, e["run"]["runId"])]
 
         first = wait_until(f"{job} reports {until}", ended, 90)[0]

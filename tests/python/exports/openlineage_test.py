@@ -234,7 +234,9 @@ def test_a_stream_reports_sums_until_it_is_cancelled(node: Node, server: Lineage
 def test_a_rejected_event_does_not_block_later_ones(node: Node, server: LineageServer) -> None:
     token, globex_server = node.tenant("globex"), LineageServer()
     globex_server.status = 422
-    node.cli("webhook", "create", "graph", globex_server.url, "--format", "openlineage", token=token)
+    node.cli(
+        "webhook", "create", "graph", globex_server.url, "--format", "openlineage", token=token
+    )
     node.cli("webhook", "test", "graph", token=token)
     wait_until("it is dropped", lambda: node.json("webhook", "list", token=token)[0]["given_up"])
     wait_until(

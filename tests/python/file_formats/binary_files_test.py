@@ -160,7 +160,9 @@ def test_binary_columns_that_are_partly_text_are_reported(node: Node) -> None:
 def test_binary_identifiers_are_hexadecimal_even_if_printable(node: Node) -> None:
     ids = [n.to_bytes(4, "big") for n in range(1_024)] + [b"abcd"]
     load(node, "hashes.parquet", parquet(pyarrow.table({"id": ids})))
-    assert node.sql("SELECT id FROM hashes ORDER BY 1") == [(identifier.hex(),) for identifier in ids]
+    assert node.sql("SELECT id FROM hashes ORDER BY 1") == [
+        (identifier.hex(),) for identifier in ids
+    ]
 
 
 def test_number_formats_keep_their_leading_zeros(node: Node) -> None:
@@ -222,7 +224,9 @@ def test_different_bytes_do_not_become_one_key(node: Node) -> None:
     assert "--binary-hex" in load(node, "far.parquet", content, "--key=id", fails=True)
     load(node, "far.parquet", content, "--key=id", "--binary-hex")
     load(node, "far.parquet", parquet(pyarrow.table({"id": ids[:3]})))
-    assert node.sql("SELECT id FROM far ORDER BY 1") == sorted((identifier.hex(),) for identifier in ids)
+    assert node.sql("SELECT id FROM far ORDER BY 1") == sorted(
+        (identifier.hex(),) for identifier in ids
+    )
 
 
 def test_quotes_can_be_ordinary_characters(node: Node) -> None:

@@ -64,7 +64,9 @@ class MarketingYear:
             (folder / name / "all.ndjson").write_text("\n".join(map(json.dumps, records)))
             source = (f"url={folder / name}", f"stream=salesforce_{name}")
             seller.cli("connect", "files", *source, "--name", name, "--schedule", "none")
-        rows = [f"{expense.day},{expense.channel},,{expense.amount},USD\n" for expense in self.spend]
+        rows = [
+            f"{expense.day},{expense.channel},,{expense.amount},USD\n" for expense in self.spend
+        ]
         (folder / "spend.csv").write_text("day,channel,campaign,amount,currency\n" + "".join(rows))
         seller.cli("load", str(folder / "spend.csv"), "--name", "marketing_spend")
         seller.build()

@@ -74,7 +74,9 @@ def test_month_end(seller: Synced, web: Client) -> None:
     in_dollars = sum(entry.amount * RATES[entry.agreement.currency] for entry in billed)
     assert amount(shown["Billed revenue"]) == dollars(in_dollars)
     paid = {
-        (entry.currency, f"{entry.amount:,.2f}") for entry in business.payouts if start <= entry.day < end
+        (entry.currency, f"{entry.amount:,.2f}")
+        for entry in business.payouts
+        if start <= entry.day < end
     }
     assert paid and {(row[4], row[3]) for row in rows(shown["Payouts"])} == paid
     assert "The feeds agree with each other" in words(shown["Failed checks"])

@@ -97,17 +97,24 @@ def test_marketing_has_the_figures_of_leads_deals_and_spend(
         assert review_print(page, "marketing") == 1
         shown = blocks(page.content())
         legends = page.locator(".legend").all_inner_texts()
-    deals, spent = [entry.won for entry in year.leads if entry.won], sum(entry.amount for entry in year.spend)
+    deals, spent = (
+        [entry.won for entry in year.leads if entry.won],
+        sum(entry.amount for entry in year.spend),
+    )
     assert amount(shown["New customers"]) == str(len(deals))
     assert amount(shown["Spend"]) == dollars(spent)
     assert amount(shown["Cost per customer"]) == dollars(spent / len(deals))
     assert amount(shown["Return on spend"]) == f"{sum(deals) / spent - 1:.1%}"
     assert marks(shown["Spend by channel"]) == {
-        f"{entry.day:%b %Y}, {entry.channel.capitalize()}": dollars(entry.amount) for entry in year.spend
+        f"{entry.day:%b %Y}, {entry.channel.capitalize()}": dollars(entry.amount)
+        for entry in year.spend
     }
     # A channel has the same colour in both charts.
     assert len(legends) == 2 and legends[0] == legends[1]
-    listed, leads = rows(shown["Channels to review"]), Counter(entry.channel for entry in year.leads)
+    listed, leads = (
+        rows(shown["Channels to review"]),
+        Counter(entry.channel for entry in year.leads),
+    )
     assert {row[0]: int(row[3]) for row in listed} == {k.capitalize(): n for k, n in leads.items()}
     returns = [float(row[1].rstrip("%")) for row in listed[:-1]]
     assert returns == sorted(returns) and listed[-1][0] == "Partner referral"

@@ -274,5 +274,7 @@ def test_the_api_takes_over_opportunities_and_deletes_only_its_own(world: World)
     )
     assert len(stages) == len(listed) + 1
     assert {(launched["Id"], "launched"), ("O1", "prospect")} <= set(stages)
-    visits = f"SELECT lifecycle_stage FROM stage_visits WHERE pc_opportunity_id = '{launched['Id']}'"
+    visits = (
+        f"SELECT lifecycle_stage FROM stage_visits WHERE pc_opportunity_id = '{launched['Id']}'"
+    )
     assert seller.sql(f"{visits} AND entered = 1 ORDER BY 1") == [("launched",), ("qualified",)]

@@ -96,7 +96,9 @@ def test_credentials_only_read_one_layer_of_one_tenant(acme: Tenant) -> None:
     other.load("deals", "id,n", "1,77")
     (s3, own_key), (_, foreign) = vended_client(acme), vended_client(other)
     assert not is_denied(s3.get_object, Key=own_key)
-    assert is_denied(s3.put_object, Key=f"{own_key}.new") and is_denied(s3.delete_object, Key=own_key)
+    assert is_denied(s3.put_object, Key=f"{own_key}.new") and is_denied(
+        s3.delete_object, Key=own_key
+    )
     assert is_denied(s3.list_objects_v2, Prefix="node/silver/")
     for key in (foreign, "node/_lakewright/cluster.json", own_key.replace("/silver/", "/system/")):
         assert is_denied(s3.get_object, Key=key)

@@ -97,7 +97,11 @@ def test_undecided_records_outlast_the_bronze_period(aging: AgingNode) -> None:
         aging.cli("sync", "seats", token=shop.token, check=False)
 
     aging.go_to(800)
-    kept = {report["table"]: report["undecided"] for report in shop("retention", "run") if report["undecided"]}
+    kept = {
+        report["table"]: report["undecided"]
+        for report in shop("retention", "run")
+        if report["undecided"]
+    }
     assert kept == {
         BRONZE: "open dead letters",
         "bronze.files_seats": "a held file",

@@ -102,11 +102,20 @@ def test_the_listeners_agree(node: Node, name: str) -> None:
 @pytest.mark.parametrize("name", [name for name in SCENARIOS if name.startswith(OWN.stem)])
 def test_the_results_are_postgresqls(node: Node, name: str) -> None:
     def states(outcomes: list[object]) -> list[object]:
-        return [outcome.sqlstate if isinstance(outcome, psycopg.Error) else outcome for outcome in outcomes]
+        return [
+            outcome.sqlstate if isinstance(outcome, psycopg.Error) else outcome
+            for outcome in outcomes
+        ]
 
-    with Tenant(node).connect() as lakewright, postgres() as reference, reference() as postgres_session:
+    with (
+        Tenant(node).connect() as lakewright,
+        postgres() as reference,
+        reference() as postgres_session,
+    ):
         postgres_session.execute("CREATE SCHEMA silver")
-        postgres_session.execute("CREATE TABLE silver.orders (id int8, customer_id int8, status text)")
+        postgres_session.execute(
+            "CREATE TABLE silver.orders (id int8, customer_id int8, status text)"
+        )
         with postgres_session.cursor().copy("COPY silver.orders FROM STDIN CSV HEADER") as copy:
             copy.write(ORDERS)
         for line in SCENARIOS[name]:

@@ -66,7 +66,11 @@ def test_transactions_and_savepoints_have_ids(node: Node, tenant: Tenant) -> Non
         calls.query(ids, kept)
     calls.act("EndSavepoint", f1=savepoint, f2=ROLLBACK)
     calls.act("EndSavepoint", f1=savepoint, f2=RELEASE)
-    assert [calls.query(ids, transaction) for transaction in (kept, lost, None)] == [[1, 2], [3], []]
+    assert [calls.query(ids, transaction) for transaction in (kept, lost, None)] == [
+        [1, 2],
+        [3],
+        [],
+    ]
     calls.end(kept, COMMIT)
     calls.end(lost, ROLLBACK)
     with pytest.raises(pa.ArrowException, match="not open on this node"):

@@ -139,5 +139,7 @@ def test_other_readers_decode_constant_columns(loader: Loader) -> None:
         by_duckdb = duckdb.read_parquet(str(file), hive_partitioning=False).to_arrow_table()
         by_duckdb = by_duckdb.cast(by_arrow.schema)
         # NaN equals itself only as text.
-        assert by_arrow.equals(by_duckdb) or repr(by_arrow.to_pylist()) == repr(by_duckdb.to_pylist()), file
+        assert by_arrow.equals(by_duckdb) or repr(by_arrow.to_pylist()) == repr(
+            by_duckdb.to_pylist()
+        ), file
     assert pq.read_metadata(files[0]).row_group(0).column(1).compression == "UNCOMPRESSED"

@@ -70,8 +70,12 @@ def test_recurring_revenue_is_traced_to_agreements(node: Node) -> None:
     )
     # One month is traced with the mart's explain query, and all months through its plan.
     for cell in (["mrr", f"month={month}"], ["new_mrr"]):
-        explained = shop.json("explain", "cell", "metrics.revenue", *cell, f"customer_id={customer}")
-        assert set() < {(s["key"],) for s in explained["sources"]} <= set(subscription_keys), explained["notices"]
+        explained = shop.json(
+            "explain", "cell", "metrics.revenue", *cell, f"customer_id={customer}"
+        )
+        assert set() < {(s["key"],) for s in explained["sources"]} <= set(subscription_keys), (
+            explained["notices"]
+        )
 
 
 def test_a_chain_is_consistent_while_two_nodes_build_it(cluster: Cluster) -> None:

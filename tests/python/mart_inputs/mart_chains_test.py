@@ -211,7 +211,11 @@ def test_lineage_passes_through_marts(chain: Shop) -> None:
 def test_a_cell_leads_to_its_bytes(chain: Shop, cell: str, value: int, through: list[str]) -> None:
     explained = chain.json("explain", "cell", *cell.split())
     assert explained["notices"] == []
-    assert explained["value"] == value == sum(s["origin"]["payload"]["n"] for s in explained["sources"])
+    assert (
+        explained["value"]
+        == value
+        == sum(s["origin"]["payload"]["n"] for s in explained["sources"])
+    )
     assert all(source["through"] == through for source in explained["sources"])
 
 

@@ -144,7 +144,11 @@ def test_a_view_with_days_is_not_renamed_but_can_be_dropped(shop: Shop) -> None:
 def test_explain_describes_the_build_of_the_given_day(shop: Shop, table: str) -> None:
     [(day,)] = shop.sql(f"SELECT min(as_of_date) FROM {table}__days")
     explained = shop.json("explain", "cell", table, "n", "region=x", "--date", str(day))
-    assert (explained["value"], explained["mart"]["as_of_date"], explained["mart"]["rows"]) == (1, str(day), 1)
+    assert (explained["value"], explained["mart"]["as_of_date"], explained["mart"]["rows"]) == (
+        1,
+        str(day),
+        1,
+    )
     [source] = explained["sources"]
     assert source["origin"]["payload"]["n"] == (2 if explained.get("contributing_now") else 1)
 

@@ -81,7 +81,10 @@ class Client:
 @contextmanager
 def client(parameters: dict[str, Any]) -> Iterator[Client]:
     """Logs in with psycopg and takes over its socket."""
-    with psycopg.connect(**parameters) as c, socket.socket(fileno=socket.dup(c.fileno())) as duplicate:
+    with (
+        psycopg.connect(**parameters) as c,
+        socket.socket(fileno=socket.dup(c.fileno())) as duplicate,
+    ):
         taken = Client(duplicate)
         with taken.input:
             yield taken

@@ -205,7 +205,9 @@ def test_conversation(node: Node, reference: dict[str, Any], name: str) -> None:
 def test_sqlstates(node: Node, reference: dict[str, Any]) -> None:
     with client(node.postgres()) as lakewright, client(reference) as postgres:
         lakewright.send(query("SET default_transaction_read_only = on"))
-        actual, expected = ({sql: c.errors(query(sql)) for sql in ERRORS} for c in (lakewright, postgres))
+        actual, expected = (
+            {sql: c.errors(query(sql)) for sql in ERRORS} for c in (lakewright, postgres)
+        )
     assert actual == expected
 
 

@@ -71,7 +71,9 @@ def test_any_other_object_blocks_nothing(lake: Stocked, kind: str, harm: str) ->
             return
         reported = faults(node)
         if outcome is Outcome.LOST or (outcome is Outcome.UNLISTED and harm != "delete"):
-            assert path in reported and path in repr(node.json("status", token=node.admin)["problems"])
+            assert path in reported and path in repr(
+                node.json("status", token=node.admin)["problems"]
+            )
             assert path in repr(node.json("quality", "alerts", token=node.admin)) + alerts(
                 node, "object_lost"
             )

@@ -23,7 +23,10 @@ def test_the_current_packs_define_all_that_their_reports_name(lake: Node) -> Non
     tenant.run("pack", "load", str(ROOT / "packs" / PACKS[0]), "--pin")
     for report in reports(tenant).values():
         for gap in report.get("gaps", []):
-            assert "not pinned" in gap["message"] and PACKS[0] not in gap["packs"], (report["id"], gap)
+            assert "not pinned" in gap["message"] and PACKS[0] not in gap["packs"], (
+                report["id"],
+                gap,
+            )
     for pack in PACKS[1:]:
         tenant.run("pack", "load", str(ROOT / "packs" / pack), "--pin")
     by_id = reports(tenant)

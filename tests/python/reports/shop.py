@@ -97,7 +97,10 @@ class Shop(Tenant):
         return {block["title"]: block for block in json.loads(done.stdout)["blocks"]}
 
     def titles(self, token: str = "") -> list[str]:
-        return [report["title"] for report in self.node.json("report", "list", token=token or self.token)]
+        return [
+            report["title"]
+            for report in self.node.json("report", "list", token=token or self.token)
+        ]
 
     def user(self, name: str, role: str) -> str:
         email = f"{name}@{self.slug}.example"

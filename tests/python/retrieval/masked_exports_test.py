@@ -104,7 +104,9 @@ def test_a_webhook_and_the_log_get_no_values(notes: Node) -> None:
         subjects = {"title_passed": "wages", "mart_failed": "paid"}
 
         def has_arrived(kind: str) -> bool:
-            return any(alert["kind"] == kind and subjects[kind] in alert["subject"] for alert in posted)
+            return any(
+                alert["kind"] == kind and subjects[kind] in alert["subject"] for alert in posted
+            )
 
         wait_until("the alerts arrive", lambda: all(map(has_arrived, subjects)), 90)
         server.shutdown()

@@ -49,7 +49,9 @@ def test_a_document_has_as_many_passages_as_requested(node: Node, mode: str) -> 
     for passages, expected in [("", 1), (", passages => 2", 2), (", passages => 99", len(chunks))]:
         hits = search(node, f"50, mode => '{mode}'{passages}")
         policy_passages = [(passage,) for path, passage in hits if path == "policy.md"]
-        assert len(set(policy_passages)) == len(policy_passages) == expected and set(policy_passages) <= set(chunks)
+        assert len(set(policy_passages)) == len(policy_passages) == expected and set(
+            policy_passages
+        ) <= set(chunks)
         assert len(hits) == expected + 3
 
 
@@ -160,7 +162,9 @@ def test_word_files_are_loaded_updated_and_deleted(node: Node, tmp_path: Path) -
     (folder / "cut.docx").write_bytes((folder / "travel.docx").read_bytes()[:900])
     (folder / "~$travel.docx").write_bytes(b"\x05owner")
     (loaded,) = node.json("load", str(folder), "--word")
-    assert [Path(document["location"]).name for document in loaded["skipped_documents"]] == ["cut.docx"]
+    assert [Path(document["location"]).name for document in loaded["skipped_documents"]] == [
+        "cut.docx"
+    ]
     text = (
         "# Travel & expenses\n\n## Claims\n\nFile a claim\twithin <30> days, in Köln.\n\n"
         "- Keep receipts\n\nMeal | Limit\n\nDinner | 40 EUR"

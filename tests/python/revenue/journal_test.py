@@ -162,7 +162,9 @@ def test_each_account_equals_its_metric(node: Node) -> None:
 
 
 def test_contracts_earn_day_by_day(node: Node) -> None:
-    recognized = by_month(node, "-100 * amount_local", "account IN ('revenue', 'credits', 'bad_debts')")
+    recognized = by_month(
+        node, "-100 * amount_local", "account IN ('revenue', 'credits', 'bad_debts')"
+    )
     for sale in SALES:
         total = 0
         for month in MONTHS:

@@ -197,7 +197,9 @@ def bridge(arrivals: list[Version], rates: Rates, today: date, grace: int = 30) 
         kept = [v for _, v in sorted({v.updated: v for v in (first, *others)}.items())]
         if kept[-1].status not in ("ROLLED_BACK", "SUPERSEDED") and first.resource == "SaaSProduct":
             agreements.append(kept)
-    all_contracts = (c for chain in grouped(agreements, lambda a: a[0].chain) for c in contracts(chain))
+    all_contracts = (
+        c for chain in grouped(agreements, lambda a: a[0].chain) for c in contracts(chain)
+    )
     result: Bridge = {}
     for customer_contracts in grouped(all_contracts, lambda c: c.latest.customer):
         apply_grace(customer_contracts, grace)

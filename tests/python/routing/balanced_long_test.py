@@ -206,7 +206,10 @@ def test_a_query_is_cancelled_anywhere(cluster: BalancedCluster, front: Node, ac
 
 
 def test_a_cancel_request_needs_only_the_key(cluster: BalancedCluster, front: Node) -> None:
-    with psycopg.connect(**front.postgres(), autocommit=True) as connection, ThreadPoolExecutor(1) as pool:
+    with (
+        psycopg.connect(**front.postgres(), autocommit=True) as connection,
+        ThreadPoolExecutor(1) as pool,
+    ):
         # Each request is a new connection, so they reach all nodes.
         for _ in cluster.nodes:
             running = pool.submit(connection.execute, ENDLESS)

@@ -83,7 +83,12 @@ def test_concurrent_loads_are_not_moved(tmp_path: Path) -> None:
         node = cluster.start().nodes[0]
         tokens = [node.tenant(f"t{number}") for number in range(6)]
         with ThreadPoolExecutor(len(tokens)) as pool:
-            list(pool.map(lambda tenant_token: node.cli("load", path, "--key", "id", token=tenant_token), tokens))
+            list(
+                pool.map(
+                    lambda tenant_token: node.cli("load", path, "--key", "id", token=tenant_token),
+                    tokens,
+                )
+            )
         assert not cluster.parcels()["read again"], cluster.tails()
         for token in tokens:
             node.token = token

@@ -83,7 +83,9 @@ def test_the_score_separates_new_sales(year: Year) -> None:
         "FROM forecast_errors WHERE flow = 'payout'"
     )
     assert {row[:2]: row[2:] for row in rows} == expected
-    from_existing, new, missed = (sum(map(abs, column)) for column in zip(*expected.values(), strict=True))
+    from_existing, new, missed = (
+        sum(map(abs, column)) for column in zip(*expected.values(), strict=True)
+    )
     score = "SELECT MEASURE(known_payout_error)::double, MEASURE(new_payout_share)::double"
     assert new > 0
     assert year.seller.sql(f"{score} FROM metrics.forecast_accuracy") == [

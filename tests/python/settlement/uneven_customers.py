@@ -112,7 +112,9 @@ class UnevenCustomers:
     def paid(self, after: date, until: date) -> Decimal:
         """Returns the payouts of a period, from the customers that had bought before it."""
         already_sold = (i for i in self.invoices if i.agreement.sold <= after)
-        return sum((i.payable for i in already_sold if i.paid and after < i.paid <= until), Decimal(0))
+        return sum(
+            (i.payable for i in already_sold if i.paid and after < i.paid <= until), Decimal(0)
+        )
 
     def deals(self, today: date) -> Deals:
         """Returns what the feeds and the Marketplace API report on a day."""

@@ -95,7 +95,9 @@ def records(*amounts: int) -> str:
 @pytest.mark.parametrize("text", [records(7, 8)[:-9], "<html>502</html>", "Too Many Requests"])
 def test_an_export_with_a_damaged_page_replaces_nothing(node: Server, text: str) -> None:
     table = sliced(node, "watch", "table", {"2026-02-01/1.json": records(1, 2)})
-    output = table.watch({"2026-02-02/1.json": records(3), "2026-02-02/2.json": text}, may_fail=True)
+    output = table.watch(
+        {"2026-02-02/1.json": records(3), "2026-02-02/2.json": text}, may_fail=True
+    )
     assert "2026-02-02/" in output and amounts(table) == [1, 2]
 
 

@@ -135,7 +135,9 @@ def test_only_the_elements_of_a_file_are_rebuilt(loader: Loader, key: str) -> No
     for version in range(2, 8):
         sizes = [rng.randrange(4) for _ in range(rng.randint(1, 4))]
         deliver(rng.choice(["north", "west"]), version, sizes)
-        assert loader.values("orders_lines") == sorted(n for amounts in model.values() for n in amounts)
+        assert loader.values("orders_lines") == sorted(
+            n for amounts in model.values() for n in amounts
+        )
         node.cli("table", "verify", "orders_lines", "--from-bronze")
     rebuilds = [line for line in node.logged().splitlines() if "table rebuilt" in line]
     assert all("partial=true" in line for line in rebuilds[-10:]), rebuilds

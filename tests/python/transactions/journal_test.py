@@ -170,7 +170,9 @@ def test_changes_through_every_node_survive_the_loss_of_all(tmp_path: Path) -> N
             node.kill()
         for name in ("catalog", "raft"):
             shutil.rmtree(first.data / name)
-        subprocess.run([first.binary, "backup", "restore", "--yes", *first.configured()], check=True)
+        subprocess.run(
+            [first.binary, "backup", "restore", "--yes", *first.configured()], check=True
+        )
         first.start()
         assert first.json("tenant", "list", token=admin) == tenants
     finally:

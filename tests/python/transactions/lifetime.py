@@ -128,7 +128,9 @@ class Lifetime:
                 session.commit()
         if self.rng.random() < 0.5:
             self.step_restore()
-        contents = (self.node.sql(f"SELECT n FROM {name} ORDER BY n") for name in ("tally", "marks"))
+        contents = (
+            self.node.sql(f"SELECT n FROM {name} ORDER BY n") for name in ("tally", "marks")
+        )
         assert tuple(contents) == expected, ending
         with psycopg.connect(**self.node.postgres()) as session:
             session.execute("DROP TABLE tally, marks")

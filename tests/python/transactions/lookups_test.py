@@ -26,8 +26,12 @@ def test_lookups_equal_the_model_after_each_operation(tmp_path: Path) -> None:
         for _ in range(3):
             keys = tuple(rng.sample(KEYS, 20))
             for at, (name, values) in enumerate([("id", keys), (column, [f"C-{k}" for k in keys])]):
-                matching = node.sql(f"SELECT id, {column} FROM parts WHERE {name} IN {tuple(values)}")
-                assert sorted(matching) == sorted(r for r in versions[-1].items() if r[at] in values)
+                matching = node.sql(
+                    f"SELECT id, {column} FROM parts WHERE {name} IN {tuple(values)}"
+                )
+                assert sorted(matching) == sorted(
+                    r for r in versions[-1].items() if r[at] in values
+                )
         # Statistics cannot exclude this value, so only an index avoids the scan.
         explain = f"EXPLAIN SELECT id FROM parts WHERE {column} = 'C-2x'"
         wait_until("every file is indexed", lambda: ".parquet" not in str(node.sql(explain)))

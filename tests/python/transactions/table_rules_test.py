@@ -33,7 +33,10 @@ class Office:
     def copy(self, table: str) -> None:
         """Creates a table that has no source in Silver."""
         self.owner.sql(f"CREATE TABLE {table} (id int, mail text)")
-        with self.owner.connect() as connection, connection.cursor().copy(f"COPY {table} FROM STDIN") as copy:
+        with (
+            self.owner.connect() as connection,
+            connection.cursor().copy(f"COPY {table} FROM STDIN") as copy,
+        ):
             copy.write_row((1, MAIL))
 
     def reads(self, relation: str) -> list[tuple[Any, ...]]:

@@ -96,8 +96,8 @@ async fn show(ctx: &Context, user: Option<String>) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let tenant = ctx.tenant();
     let request = GetUserAccessRequest { tenant, user: user.unwrap_or_default(), all: false };
-    let found = admin.get_user_access(request).await.map_err(|s| explain(&s))?.into_inner();
-    let user = derived::json(&found.user.unwrap_or_default());
+    let access = admin.get_user_access(request).await.map_err(|s| explain(&s))?.into_inner();
+    let user = derived::json(&access.user.unwrap_or_default());
     let mut head = json!({
         "email": user["email"], "status": user["status"], "roles": user["roles"],
         "groups": access.groups, "privileges": access.privileges,
@@ -107,7 +107,7 @@ async fn show(ctx: &Context, user: Option<String>) -> Result<(), Error> {
         ctx.out.line(if access.tables.is_empty() { "The user cannot query." } else { "" })?;
         return access.tables.iter().flat_map(lines).try_for_each(|line| ctx.out.line(&line));
     }
-    let rows = derived::rows(&found.tables);
+    let rows = derived::rows(&access.tables);
     if ctx.out.format() == Format::Json {
         head["tables"] = json!(rows);
         return ctx.out.json(&head);

@@ -59,8 +59,8 @@ pub(crate) async fn list(ctx: &Context, args: ListArgs) -> Result<(), Error> {
         ListAuditRequest { tenant: tenant, search: search },
         entries
     ) {
-        Ok(found) => {
-            let rows = derived::rows(&found);
+        Ok(entries) => {
+            let rows = derived::rows(&entries);
             ctx.out.list(
                 &rows,
                 &[

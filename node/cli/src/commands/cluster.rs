@@ -211,8 +211,8 @@ async fn status(ctx: &Context) -> Result<(), Error> {
         .iter()
         .map(|m| {
             let mut row = derived::json(m);
-            row["leader"] = json!(m.id == found.leader);
-            row["part"] = json!(match (m.id == found.leader, m.voter) {
+            row["leader"] = json!(m.id == status.leader);
+            row["part"] = json!(match (m.id == status.leader, m.voter) {
                 (true, _) => "leader",
                 (false, true) => "voter",
                 (false, false) => "learner",

@@ -324,8 +324,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             })
             .await
         {
-            Ok(found) => {
-                let rows = derived::rows(&found.into_inner().streams);
+            Ok(response) => {
+                let rows = derived::rows(&response.into_inner().streams);
                 let columns = [
                     ("STREAM", "name"),
                     ("RECORDS", "estimated_records"),

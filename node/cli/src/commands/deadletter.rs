@@ -109,9 +109,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 },
                 dead_letters
             );
-            match found {
-                Ok(found) => {
-                    let rows = derived::rows(&found);
+            match listing {
+                Ok(dead_letters) => {
+                    let rows = derived::rows(&dead_letters);
                     let columns = [
                         ("ADDRESS", "address"),
                         ("ENTITY", "entity"),

@@ -78,11 +78,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     Ok(())
 }
 
-fn print(ctx: &Context, found: &lakewright_api::admin::WalkLineageResponse) -> Result<(), Error> {
+fn print(ctx: &Context, walk: &lakewright_api::admin::WalkLineageResponse) -> Result<(), Error> {
     if ctx.out.format() == Format::Json {
-        return ctx.out.json(&derived::json(found));
+        return ctx.out.json(&derived::json(walk));
     }
-    let mut nodes = derived::rows(&found.nodes);
+    let mut nodes = derived::rows(&walk.nodes);
     let facts = nodes
         .iter_mut()
         .filter_map(|n| n["facts"].as_object_mut())

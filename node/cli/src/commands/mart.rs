@@ -30,8 +30,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             marts,
             ListMartsRequest { tenant: tenant.clone(), ..Default::default() }
         ) {
-            Ok(found) => {
-                let marts = found.into_inner().marts;
+            Ok(response) => {
+                let marts = response.into_inner().marts;
                 let rows = derived::rows(&marts);
                 let columns = [
                     ("MART", "name"),

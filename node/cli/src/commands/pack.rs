@@ -217,7 +217,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let packs =
                 pages!(admin, args.limit, list_packs, ListPacksRequest { tenant: any }, packs)
                     .map_err(|s| explain(&s))?;
-            let rows = derived::rows(&found);
+            let rows = derived::rows(&packs);
             let columns = [
                 ("NAME", "name"),
                 ("HASH", "hash"),

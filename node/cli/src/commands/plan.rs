@@ -94,7 +94,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ("CONNECTIONS", "max_connections"),
                 ("TIMEOUT MS", "query_timeout_ms"),
             ];
-            ctx.out.list(&derived::rows(&found), &columns, "no plans")
+            ctx.out.list(&derived::rows(&plans), &columns, "no plans")
         }
         Cmd::Delete { name } => {
             let request = DeletePlanRequest { name: name.clone(), ..Default::default() };

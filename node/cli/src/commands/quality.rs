@@ -69,8 +69,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 scores
             );
             match request {
-                Ok(found) => {
-                    let rows = derived::rows(&found);
+                Ok(scores) => {
+                    let rows = derived::rows(&scores);
                     let columns = [
                         ("ENTITY", "entity"),
                         ("RUN", "ingestion_run_id"),
@@ -100,8 +100,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 results
             );
             match request {
-                Ok(found) => {
-                    let rows = derived::rows(&found);
+                Ok(results) => {
+                    let rows = derived::rows(&results);
                     let columns = [
                         ("ADDRESS", "address"),
                         ("ENTITY", "entity"),
@@ -125,8 +125,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 alerts
             );
             match request {
-                Ok(found) => {
-                    let rows = derived::rows(&found);
+                Ok(alerts) => {
+                    let rows = derived::rows(&alerts);
                     return ctx.out.list(&rows, ALERT_COLUMNS, "no alerts");
                 }
                 Err(status) if !connector.is_empty() => {

@@ -44,5 +44,5 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         ("ROWS", "rows"),
         ("STATEMENT", "statement"),
     ];
-    ctx.out.list(&derived::rows(&found.queries), &columns, "no running queries")
+    ctx.out.list(&derived::rows(&listing.queries), &columns, "no running queries")
 }

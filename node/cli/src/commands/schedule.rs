@@ -76,7 +76,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 schedules
             )
             .map_err(|s| explain(&s))?;
-            let rows = derived::rows(&found);
+            let rows = derived::rows(&schedules);
             let columns = [
                 ("CONNECTOR", "connector"),
                 ("CRON", "cron"),

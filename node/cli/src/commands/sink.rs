@@ -91,7 +91,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let request = ListSinksRequest { tenant, ..Default::default() };
             let response = lakewright_api::whole_list!(admin, list_sinks, sinks, request)
                 .map_err(|s| explain(&s))?;
-            let rows = derived::rows(&found.get_ref().sinks);
+            let rows = derived::rows(&response.get_ref().sinks);
             let columns = [
                 ("NAME", "name"),
                 ("INDEX", "index"),

@@ -95,8 +95,8 @@ fn rows(result: &SyncProgress) -> Vec<Value> {
     for stream in &result.streams {
         let counts = || stream.runs.iter().filter_map(|run| run.counts.as_ref());
         rows.push(json!({
-            "kind": "stream", "name": own.stream, "error": own.error,
-            "state": views::word(own.state().as_str_name(), "SYNC_STATE_"),
+            "kind": "stream", "name": stream.stream, "error": stream.error,
+            "state": views::word(stream.state().as_str_name(), "SYNC_STATE_"),
             "read": counts().map(|c| c.read).sum::<u64>(),
             "rejected": counts().map(|c| c.rejected).sum::<u64>(),
         }));

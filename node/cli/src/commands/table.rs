@@ -117,9 +117,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let (table, status) = match cmd {
         Cmd::List { deleted: true, .. } => {
             let request = api::ListDeletedTablesRequest { tenant, ..Default::default() };
-            let found = lakewright_api::whole_list!(admin, list_deleted_tables, tables, request);
-            let found = found.map_err(|status| explain(&status))?.into_inner().tables;
-            let rows = derived::rows(&found);
+            let response = lakewright_api::whole_list!(admin, list_deleted_tables, tables, request);
+            let tables = response.map_err(|status| explain(&status))?.into_inner().tables;
+            let rows = derived::rows(&tables);
             let columns = [
                 ("TABLE", "table"),
                 ("ROWS", "rows"),
@@ -149,8 +149,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ListTablesRequest { tenant: tenant, layer: layer },
                 tables
             ) {
-                Ok(found) => {
-                    let rows = derived::rows(&found);
+                Ok(tables) => {
+                    let rows = derived::rows(&tables);
                     let columns = [
                         ("TABLE", "table"),
                         ("ROWS", "rows"),

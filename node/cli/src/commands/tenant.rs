@@ -102,7 +102,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::List(args) => {
             let tenants = pages!(admin, args.limit, list_tenants, ListTenantsRequest {}, tenants)
                 .map_err(|s| explain(&s))?;
-            let rows = derived::rows(&found);
+            let rows = derived::rows(&tenants);
             let columns = [
                 ("SLUG", "slug"),
                 ("NAME", "name"),

@@ -130,8 +130,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 },
                 tokens
             ) {
-                Ok(found) => {
-                    let rows = derived::rows(&found);
+                Ok(tokens) => {
+                    let rows = derived::rows(&tokens);
                     let columns = [
                         ("ID", "id"),
                         ("NAME", "name"),

@@ -85,7 +85,7 @@ pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
         let request = ListOperationsRequest { tenant, table, files, limit, ..Default::default() };
         let response = lakewright_api::whole_list!(admin, list_operations, operations, request)
             .map_err(|s| explain(&s))?;
-        let rows = derived::rows(&found.get_ref().operations);
+        let rows = derived::rows(&response.get_ref().operations);
         let columns = [
             ("ID", "id"),
             ("STARTED", "started_at"),
@@ -125,9 +125,9 @@ async fn list_held(ctx: &Context, admin: Admin, table: String) -> Result<(), Err
     let listing = lakewright_api::whole_list!(admin, list_operations, operations, request)
         .map_err(|s| explain(&s))?
         .into_inner();
-    let question = found.question.unwrap_or_default();
+    let question = listing.question.unwrap_or_default();
     let mut rows: Vec<Value> =
-        found.operations.iter().filter(|of| of.state == "held").map(derived::json).collect();
+        listing.operations.iter().filter(|of| of.state == "held").map(derived::json).collect();
     rows.iter_mut().for_each(|row| row["answers"] = derived::json(&question.answers));
     let columns =
         [("ID", "id"), ("FILE", "summary"), ("RECORDS", "records"), ("REASON", "question")];

@@ -193,9 +193,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::List(args) => {
             match pages!(admin, args.limit, list_users, ListUsersRequest { tenant: tenant }, users)
             {
-                Ok(found) => {
-                    found.iter().for_each(|user| remark_duplicates(ctx, user));
-                    let rows = derived::rows(&found);
+                Ok(users) => {
+                    users.iter().for_each(|user| remark_duplicates(ctx, user));
+                    let rows = derived::rows(&users);
                     let columns = [
                         ("EMAIL", "email"),
                         ("NAME", "display_name"),

@@ -152,7 +152,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 webhooks
             )
             .map_err(|s| explain(&s))?;
-            let rows = derived::rows(&found);
+            let rows = derived::rows(&webhooks);
             let columns = [
                 ("NAME", "name"),
                 ("URL", "url"),

@@ -120,7 +120,9 @@ def test_a_trace_shows_only_the_records_of_granted_tables(shop: Shop) -> None:
     cell, why = ["explain", "cell", "metrics.sales", "total"], ["metric", "why", "total"]
     why += ["--since", shop.start]
     shop.change(f"GRANT SELECT, TRACE ON metrics.sales, sale {to}")
-    assert all("requires UNMASK, BYPASSRLS" in shop.says(token, *command) for command in (cell, why))
+    assert all(
+        "requires UNMASK, BYPASSRLS" in shop.says(token, *command) for command in (cell, why)
+    )
 
     shop.change(f"GRANT {IN_FULL} ON metrics.sales {to}")
     output = shop.says(token, *cell)

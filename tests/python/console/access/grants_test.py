@@ -87,7 +87,8 @@ def test_viewers_read_what_postgresql_lets_them_read(site: Site, database: Datab
                 create(step)
             else:
                 assert (
-                    company.owner.execute(step).statusmessage == postgres.execute(step).statusmessage
+                    company.owner.execute(step).statusmessage
+                    == postgres.execute(step).statusmessage
                 )
             tables = {name for (name,) in postgres.execute("SELECT tablename FROM pg_tables")}
             queries = [q.format(sale="sale" if "sale" in tables else "sold") for q in QUERIES]

@@ -285,7 +285,9 @@ def test_no_page_or_download_shows_the_value(planted: Planted) -> None:
         assert "buyer_email" in reply.text and not shows(reply.text)
     book = zipfile.ZipFile(io.BytesIO(client.post("/sql/csv", {"q": sql, "format": "xlsx"}).body))
     assert not shows(book.read("xl/sharedStrings.xml"))
-    search_page = client.get("/find?" + urllib.parse.urlencode({"q": f"{SECRET}1", "in": "records"}))
+    search_page = client.get(
+        "/find?" + urllib.parse.urlencode({"q": f"{SECRET}1", "in": "records"})
+    )
     assert "silver.person" not in search_page.text
 
 

@@ -71,7 +71,9 @@ def datafusion_row(syntax: str, names: list[str]) -> tuple[str, str]:
 def render() -> Iterator[str]:
     described, functions = descriptions.load(FILE), registered()
     sections = described["sections"]
-    listed = {function_name(c) for rows in sections.values() for row in rows for c in row.split("; ")}
+    listed = {
+        function_name(c) for rows in sections.values() for row in rows for c in row.split("; ")
+    }
     overrides = {
         name: f"{names.split(', ')[0]}({arguments})"
         for names, arguments in described["overrides"].items()

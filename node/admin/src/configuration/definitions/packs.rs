@@ -101,7 +101,7 @@ fn declared_version(
     if omits_settings {
         pack_files.push(pb::PackFile { path: SETTINGS.to_owned(), content: b"{}".to_vec() });
     }
-    let loaded = cx.handler.packs.pack_or_files(tenant, "", given)?;
+    let loaded = cx.handler.packs.pack_or_files(tenant, "", pack_files)?;
     loaded.pack.settings().require_known_currencies()?;
     let namesake = cx.handler.packs.pinned_version(tenant, loaded.pack.name())?;
     let mut files = loaded.files.clone();

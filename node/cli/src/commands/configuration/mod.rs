@@ -181,7 +181,11 @@ fn print(ctx: &Context, response: &ApplyConfigurationResponse, is_plan: bool) ->
         Format::Json => return ctx.out.json(&derived::json(response)),
         Format::Csv | Format::SafeCsv => {
             let rows = derived::rows(all);
-            return ctx.out.list(&rows, &["action", "kind", "name"].map(|own| (own, own)), "");
+            return ctx.out.list(
+                &rows,
+                &["action", "kind", "name"].map(|field| (field, field)),
+                "",
+            );
         }
         Format::Table if all.is_empty() => {
             return ctx.out.line("no changes; the tenant matches the files");

@@ -49,7 +49,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let request = ListHoldsRequest { tenant, ..Default::default() };
             let response = lakewright_api::whole_list!(admin, list_holds, holds, request)
                 .map_err(|s| explain(&s))?;
-            let rows = derived::rows(&found.get_ref().holds);
+            let rows = derived::rows(&response.get_ref().holds);
             let columns = [
                 ("NAME", "name"),
                 ("SCOPE", "scope"),

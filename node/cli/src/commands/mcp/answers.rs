@@ -202,7 +202,7 @@ impl Assistant {
         let admin = self.to.admin.clone().admin();
         let comparison =
             compare_question(admin, String::new(), &mut ask, args.limit(DEFAULT_ITEMS)).await;
-        let mut answer = derived::json(&found.map_err(|s| explain(&s))?);
+        let mut answer = derived::json(&comparison.map_err(|s| explain(&s))?);
         answer["freshness"] = self.freshness(&ask.statement()?).await?;
         Ok((described(answer, &ask, notices), ask.question.address(), Vec::new()))
     }

@@ -45,9 +45,9 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     ctx.out.hint(&ask.words());
     comparison.notices.iter().for_each(|notice| ctx.out.notice(notice));
     if ctx.out.format() == Format::Json {
-        return ctx.out.json(&derived::json(&found));
+        return ctx.out.json(&derived::json(&comparison));
     }
-    let mut rows = derived::rows(&found.contributors);
+    let mut rows = derived::rows(&comparison.contributors);
     for row in &mut rows {
         let null =
             |name: &String| if comparison.masked.contains(name) { "(hidden)" } else { "(null)" };
