@@ -1,9 +1,10 @@
-//! Generates `ToJson` for the API messages in `messages.rs`, from their definitions.
+//! Generates `ToJson` for the API messages in `build/messages.rs`, from their definitions.
 //!
 //! `src/output/derived.rs` states the conventions. Generated code needs no descriptors at run time.
 
 #![expect(clippy::print_stdout, reason = "Cargo reads the output of a build script")]
 
+#[path = "build/messages.rs"]
 mod messages;
 
 use std::error::Error;
