@@ -2,8 +2,6 @@
 //!
 //! `src/output/derived.rs` states the conventions. Generated code needs no descriptors at run time.
 
-#![expect(clippy::print_stdout, reason = "Cargo reads the output of a build script")]
-
 #[path = "build/messages.rs"]
 mod messages;
 
