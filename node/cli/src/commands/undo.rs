@@ -3,7 +3,7 @@
 
 use clap::Args;
 use lakewright_api::admin::{
-    ListOperationsRequest, LoadOptions, UndoOperationRequest, UndoOperationResponse,
+    ListOperationsRequest, LoadOptions, TableOperation, UndoOperationRequest, UndoOperationResponse,
 };
 use lakewright_proto::{Error, invalid};
 use serde_json::{Value, json};

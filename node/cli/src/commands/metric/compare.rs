@@ -1,6 +1,5 @@
 //! `lakewright metric compare`.
 
-use lakewright_api::admin as pb;
 use lakewright_console::compare_question;
 use lakewright_metrics::question::{Comparison, Question};
 use lakewright_proto::Error;
