@@ -59,7 +59,7 @@ pub(crate) const ADJUSTED: &[(&str, &[Rule])] = &[
         "DeadLetter",
         &[
             Null("entity rule location source_key payload_sha256 closed_as"),
-            Omit("csv_names csv_values"),
+            Omit("csv_names csv_values payload_format paths"),
         ],
     ),
     ("DefinitionChange", &[Null("reason")]),
