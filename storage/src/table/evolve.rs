@@ -395,7 +395,7 @@ mod tests {
         #[test]
         fn ids_are_never_used_again(steps in prop::collection::vec((prop::collection::btree_map("[a-f]", kinds(), 1..6), any::<bool>()), 1..8)) {
             let mut table: Option<(Schema, i32)> = None;
-            let mut given: std::collections::HashMap<i32, String> = Default::default();
+            let mut assigned: std::collections::HashMap<i32, String> = Default::default();
             for (columns, empty) in steps {
                 let columns: Vec<(&str, DataType)> = columns.iter().map(|(n, t)| (n.as_str(), t.clone())).collect();
                 let pack = wanted(&columns);

@@ -1,4 +1,4 @@
-"""Workbooks of two invoices over 1200.50, whose cells show euros. Only the first names its currency."""
+"""Workbooks of two invoices over 1200.50, shown in euros. Only the first names its currency."""
 
 import io
 import struct
