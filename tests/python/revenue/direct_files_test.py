@@ -90,20 +90,21 @@ def test_a_load_sees_the_currency_of_every_kind_of_workbook(seller: Node, name: 
     assert seller.sql("SELECT 1 FROM direct_invoice WHERE invoice_id LIKE '%-unstated'") == []
 
 
-def test_a_watched_folder_sees_the_currency_of_every_kind_of_workbook(seller: Node) -> None:
+def test_a_watched_folder_sees_the_currency_of_every_kind_of_workbook(
+    seller: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
     (folder := seller.dir / "invoices").mkdir()
     for name, write in WORKBOOKS.items():
         (folder / name).write_bytes(write())
-    token = seller.tenant("direct-folder")
+    monkeypatch.setattr(seller, "token", seller.tenant("direct-folder"))
     config = json.dumps({"url": str(folder), "stream": "direct_invoice"})
-    seller.cli("pack", "load", str(INGEST_PACK), "--pin", token=token)
-    create = ("connector", "create", "--name", "bills", "--kind", "files", "--config", config)
-    seller.cli(*create, token=token)
-    seller.settled(run_id(seller.cli("run", "start", "bills", token=token).stdout), "direct-folder")
+    seller.cli("pack", "load", str(INGEST_PACK), "--pin")
+    seller.cli("connector", "create", "--name", "bills", "--kind", "files", "--config", config)
+    seller.settled(run_id(seller.cli("run", "start", "bills").stdout), "direct-folder")
     stated = sorted(f"{name.split('.')[0]}-stated" for name in WORKBOOKS)
-    stored = seller.sql("SELECT invoice_id, amount, currency FROM direct_invoice", token=token)
+    stored = seller.sql("SELECT invoice_id, amount, currency FROM direct_invoice")
     assert sorted(stored) == [(number, Decimal("1200.50"), "EUR") for number in stated]
-    causes = seller.sql("SELECT detail FROM system.dead_letters", token=token)
+    causes = seller.sql("SELECT detail FROM system.dead_letters")
     assert ["does not name that currency" in detail for (detail,) in causes] == [True] * len(stated)
 
 
