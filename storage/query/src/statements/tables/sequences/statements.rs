@@ -52,7 +52,10 @@ impl Execution<'_> {
                 self.alter_sequence(placed, &SequenceChange::Schema(new.clone()))?
             }
             _ => {
-                return Err(invalid(format!("{} is a sequence, not a table", placed.sequence.name)));
+                return Err(invalid(format!(
+                    "{} is a sequence, not a table",
+                    placed.sequence.name
+                )));
             }
         }
         Ok(true)
