@@ -298,7 +298,7 @@ entities:
 
 
 def test_mended_letters_raise_the_score(node):
-    """Pinning a mended pack closes the letters that it accepts; the passport tells so without counting rows."""
+    """Replaying what a mended pack accepts closes letters; the passport tells so without counting rows."""
     pack, source = node.dir / "letters", node.dir / "letters-source"
     pack.mkdir()
     source.mkdir()
@@ -313,7 +313,7 @@ def test_mended_letters_raise_the_score(node):
     node.cli("connector", "create", "--tenant", "globex", "--name", "letters", "--kind", "files", "--config", config, token=node.tokens["globex"])
     node.token, before = node.tokens["globex"], node.token
     try:
-        node.settled(node.run("globex", "letters"), "globex")
+        run = node.settled(node.run("globex", "letters"), "globex")
         with connect(node, "globex") as c:
             def told():
                 rows(c, "SELECT count(*) AS n FROM letter")
@@ -322,6 +322,7 @@ def test_mended_letters_raise_the_score(node):
             assert told() == [(0.5, 2, 2)]
             load(STRICT[:STRICT.index("    rules:")])
             wait_until("the table is rebuilt", lambda: told()[0][2] == 4)
+            node.cli("deadletter", "replay", "--tenant", "globex", "--run", run["id"], "--follow")
             assert told() == [(1.0, 0, 4)]
     finally:
         node.token = before

@@ -12,6 +12,7 @@ SETTINGS = [
     "ingest.commit_interval=100ms",
     "ingest.silver_commit_interval=100ms",
     "publish.interval=1h",
+    "webhooks.allow_private=true",
 ]
 
 
