@@ -32,6 +32,12 @@ class Colleague:
         self.shop = shop
         self.api = api
 
+    def restart_node(self) -> None:
+        self.shop.node.kill()
+        self.shop.node.start()
+        self.api.channel.close()
+        self.api.channel = Api(self.shop.node).channel
+
     def save(self, name: str, sql: str, **fields: Any) -> str:
         address = "/sql?" + urlencode({"q": sql})
         return str(self.api("SaveBookmark", name=name, address=address, **fields)["id"])
@@ -73,8 +79,7 @@ def test_private_items_fail_until_they_use_the_new_name(shop: Shop, colleague: C
         for item, figure in ((query, ""), (report, "Total")):
             watch = {"webhook": "team", "above": "100"}
             colleague.api.refusal("SetWatch", id=item, figure=figure, watch=watch)
-    shop.node.kill()
-    shop.node.start()
+    colleague.restart_node()
     assert moved in colleague.problem(query) and moved in colleague.problem(question)
     page = Site(shop.node).http(colleague.api.token).get(f"/saved/{query}/result")
     assert page.status == 409 and moved in page.text

@@ -116,8 +116,12 @@ def test_malformed_record_without_a_key_is_corrected_once(
 
 
 def test_a_notice_about_lost_data_is_a_warning(client: Client) -> None:
-    page = upload(client, {"cut.json": '[{"id": 7}, {"id": 9},'})
-    (notice,) = (part for part in page.text.split("<div class=") if "file ends within" in part)
+    archive = io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as members:
+        members.writestr("../outside.csv", "n,m\n1,2\n")
+        members.writestr("inside.csv", "n,m\n3,4\n")
+    page = upload(client, {"partial.zip": archive.getvalue()})
+    (notice,) = (part for part in page.text.split("<div class=") if "skipped the archive" in part)
     assert notice.startswith('"notice lines warn"') and "warning: " not in notice
 
 
