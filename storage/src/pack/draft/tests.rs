@@ -85,7 +85,8 @@ entities:
 
 #[test]
 fn a_value_that_reads_like_a_comment_decides_nothing() {
-    let header = "$['a # The type is declared. # The key is declared. # No unique key was found']";
+    let header =
+        r#"$["a # The type is declared. # The key is declared. # No unique key was found"]"#;
     let guessed = COMMENTED.replace("    # The key is declared.\n", "");
     let stored = files(&guessed.replace("'$.n'", &format!("{header:?}")));
     let added = ColumnDraft::inferred("m".to_owned(), "$.m".to_owned(), "date".to_owned());

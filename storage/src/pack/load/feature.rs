@@ -37,7 +37,7 @@ pub(super) fn needed_by(entities: &[Value], marts: &[Mart]) -> Feature {
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use lakewright_proto::Feature::{Base, Version2};
+    use lakewright_proto::Feature;
 
     use crate::pack::Pack;
 
@@ -58,6 +58,10 @@ entities:
         Pack::parse(&[entities, marts, sql]).ok()
     }
 
+    fn is_gated(pack: &Pack) -> bool {
+        pack.feature() == Feature::Version2
+    }
+
     fn freshness(age: &str) -> String {
         format!("    rules: [{{name: fresh, type: freshness, max_age: '{age}'}}]")
     }
@@ -66,28 +70,24 @@ entities:
     fn settings_decide_the_feature_however_they_are_written() {
         let plain = freshness("24h");
         let compound = freshness("1h 30m");
-        for (more, feature) in [
-            ("# format: month, loose_names: true, lock: x", Base),
-            ("      - {name: a, type: date, from: $.a, description: 'format: month'}", Base),
-            (plain.as_str(), Base),
-            ("      - {name: a, type: date, from: $.a, format:   month}", Version2),
-            ("      - {name: a, type: string, from: $.a, format: \"nano\\x73econds\"}", Version2),
-            ("    version: {path: $.at, type:\n      nanoseconds}", Version2),
-            ("    loose_names : false", Version2),
-            (
-                "    rules: [{name: r, type: schema, path: $.a, says: s, is:  in_currency}]",
-                Version2,
-            ),
-            (compound.as_str(), Version2),
+        for (more, is_new) in [
+            ("# format: month, loose_names: true, lock: x", false),
+            ("      - {name: a, type: date, from: $.a, description: 'format: month'}", false),
+            (plain.as_str(), false),
+            ("      - {name: a, type: date, from: $.a, format:   month}", true),
+            ("      - {name: a, type: string, from: $.a, format: \"nano\\x73econds\"}", true),
+            ("    version: {path: $.at, type:\n      nanoseconds}", true),
+            ("    loose_names : false", true),
+            ("    rules: [{name: r, type: schema, path: $.a, says: s, is:  in_currency}]", true),
+            (compound.as_str(), true),
         ] {
-            assert_eq!(parse(more, "").map(|pack| pack.feature()), Some(feature), "{more}");
+            assert_eq!(parse(more, "").as_ref().map(is_gated), Some(is_new), "{more}");
         }
         let mart = |more: &str| {
-            parse("", &format!("{{name: m, description: d, sql: marts/m.sql{more}}}"))
-                .unwrap()
-                .feature()
+            let mart = format!("{{name: m, description: d, sql: marts/m.sql{more}}}");
+            is_gated(&parse("", &mart).unwrap())
         };
-        assert_eq!((mart(""), mart(",lock: {by: day}")), (Base, Version2));
+        assert_eq!((mart(""), mart(",lock: {by: day}")), (false, true));
     }
 
     #[test]

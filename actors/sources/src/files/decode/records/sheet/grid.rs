@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use calamine::{Data, Dimensions};
 
-use super::{currency, values};
+use super::currency;
 use crate::files::find::source::FileError;
 
 /// Maximum cells held in memory.
@@ -87,13 +87,13 @@ impl Grid {
     }
 
     /// Replaces the numbers that display a currency sign with texts that include it.
-    pub fn show_currency_signs(&mut self) {
+    pub fn show_currency_signs(&mut self, text: impl Fn(&Data) -> String) {
         for ((row, column), sign) in std::mem::take(&mut self.signs) {
             let Some(cells) = self.rows.get_mut(&row) else { continue };
             let Ok(at) = cells.binary_search_by_key(&column, |(index, _)| *index) else { continue };
             let value = &mut cells[at].1;
             if matches!(value, Data::Float(_) | Data::Int(_)) {
-                *value = Data::String(currency::amount(&sign, &values::text(value)));
+                *value = Data::String(currency::amount(&sign, &text(value)));
             }
         }
     }

@@ -72,7 +72,7 @@ impl Sheet {
             !values::is_quantity(value) || name.is_some_and(|name| names_labels(name))
         })?;
         // Until now the amounts were numbers, by which the header and the totals are found.
-        grid.show_currency_signs();
+        grid.show_currency_signs(values::text);
         let cells_of =
             |column: u32| grid.rows.values().filter_map(move |cells| cell(cells, column));
         let (used, names): (Vec<u32>, Vec<String>) = used
