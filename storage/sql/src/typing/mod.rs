@@ -1,8 +1,8 @@
 //! Gives each expression and parameter PostgreSQL's type, and computes with that type.
 //!
 //! A value's **kind** is its PostgreSQL type, and its **held** type is the Arrow type in which it
-//! is computed. A **note** is a cast whose field name tells this pass what the planner's types do
-//! not show.
+//! is computed. A **note** is a cast whose field name encodes type information that the planner's
+//! types cannot represent.
 //!
 //! DataFusion's planner derives the *declared* types, in which `0.1` is a float and
 //! `extract(month FROM d)` an integer. Clients and stored tables depend on them, and on column names
