@@ -160,6 +160,29 @@ def test_a_load_refuses_a_replaced_file_that_has_changed(node: Server, rule: str
     assert items.rows() == [(11, 1), (12, 1), (13, 1)]
 
 
+@pytest.mark.parametrize("rule", ["--mode=append", "--slice=file"])
+@pytest.mark.parametrize("added", ["", " 13,1"])
+def test_an_undo_does_not_restore_a_file_beside_its_reload(
+    node: Server, rule: str, added: str
+) -> None:
+    items = Doors(node)
+    load(items, "feb.csv", "id,n 11,1 11,1", rule)
+    load(items, "fix.csv", "id,n 11,5", "--replace-file", "feb.csv")
+    load(items, "feb.csv", f"id,n 11,1 11,1{added}", "--reload")
+    reloaded = [(11, 1), (11, 1), *([(13, 1)] if added else [])]
+    assert items.rows() == sorted([*reloaded, (11, 5)])
+    reload, fix, _ = (operation["id"] for operation in node.json("undo", "items", "--list"))
+    assert "replaced the same file" in node.error("undo", "items", "--yes", "--run", fix)
+
+    node.cli("undo", "items", "--yes", "--run", reload)
+    assert items.rows() == [(11, 5)]
+    node.cli("undo", "items", "--yes", "--run", fix)
+    assert items.rows() == [(11, 1), (11, 1)]
+    node.cli("undo", "items", "--yes", "--redo", "--run", reload)
+    assert items.rows() == reloaded
+    node.cli("table", "verify", "items", "--from-bronze")
+
+
 def test_a_skipped_file_follows_a_later_rule_with_its_columns(node: Server) -> None:
     items = Folder(node, "shop,n a,1 a,1")
     items.read(w1="shop,n,note a,5,x a,5,y")

@@ -41,6 +41,8 @@ pub(super) struct Selection {
     pub skipped: u64,
     /// The records that they are known to replace.
     pub replaced: RecordSet,
+    /// The records of replaced files that they load again.
+    pub revived: RecordSet,
     /// The question that has to be answered first.
     pub question: Option<Choice>,
 }
@@ -84,12 +86,29 @@ fn hash_beginning(path: &Path, bytes: u64) -> std::io::Result<u64> {
     }
 }
 
+/// Returns whether an input's file starts with all bytes of an earlier one.
+fn starts_with(input: &Input, old: &Delivered) -> Result<bool, Error> {
+    let Some(path) = &input.file.path else { return Ok(false) };
+    let hash = hash_beginning(path, old.file.size).map_err(read_error(path))?;
+    Ok(old.file.content == Some(content_id(hash, &input.file.origin.partitions)))
+}
+
 /// Returns the earlier version of a file that has only grown.
 fn beginning<'a>(ledger: &'a Ledger, input: &Input) -> Result<Option<&'a Delivered>, Error> {
     let Some(path) = &input.file.path else { return Ok(None) };
     let Some(old) = ledger.beginning(source(input), size(path)) else { return Ok(None) };
-    let hash = hash_beginning(path, old.file.size).map_err(read_error(path))?;
-    Ok((old.file.content == Some(content_id(hash, &input.file.origin.partitions))).then_some(old))
+    Ok(starts_with(input, old)?.then_some(old))
+}
+
+/// Returns the records of the replaced versions of an input's file that it starts with.
+fn revived_by(ledger: &Ledger, input: &Input) -> Result<RecordSet, Error> {
+    let mut records = RecordSet::default();
+    for old in ledger.substituted().filter(|old| old.has_path(source(input))) {
+        if starts_with(input, old)? {
+            records = records.with(&old.records);
+        }
+    }
+    Ok(records)
 }
 
 /// Returns the deliveries in effect that had a file's path and bytes.
@@ -340,6 +359,7 @@ impl Job<'_> {
                     };
                     let earlier = readings(&ledger, file).filter(is_other);
                     replaced = earlier.fold(replaced, |all, old| all.with(&old.records));
+                    selection.revived = selection.revived.with(&revived_by(&ledger, first)?);
                 }
                 _ => {}
             }

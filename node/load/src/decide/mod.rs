@@ -285,7 +285,7 @@ impl Job<'_> {
             return Err(error.advise("; first run `{}`", [Step::RemoveKey.on(&group.name)]));
         }
         examined.notices.extend(respelled.into_iter().flatten());
-        let Selection { mut inputs, skipped, replaced, question } =
+        let Selection { mut inputs, skipped, replaced, revived, question } =
             Box::pin(self.select(&mut group, &to, &mut examined)).await?;
         if let Some(choice) = question {
             return Ok(Planned::Held { choice, is_keyed: identity.is_keyed() });
@@ -380,6 +380,8 @@ impl Job<'_> {
             untyped,
         };
         Box::pin(self.displace(&mut plan, &replaced)).await?;
+        // They are withdrawn already, but an undo must not restore them beside their new copies.
+        plan.displaced.records = plan.displaced.records.with(&revived);
         plan.summary.earlier_file = Box::pin(self.earlier_file(&plan)).await?;
         self.suggest_table(&group, &mut plan)?;
         if is_renamed {
