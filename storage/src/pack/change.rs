@@ -145,9 +145,14 @@ fn accepts_alike(old: &Entity, new: &Entity) -> bool {
     let checks = |entity: &Entity| -> BTreeSet<String> {
         entity.fields().iter().filter(may_reject).map(|f| field_signature(entity, f)).collect()
     };
+    let schema_rules = |entity: &Entity| -> BTreeSet<String> {
+        let rules = entity.rules().iter().filter(|rule| rule.kind == RuleKind::Schema);
+        rules.map(|rule| rule_signature(entity, rule)).collect()
+    };
     old.name() == new.name()
         && old.key_types() == new.key_types()
         && checks(old) == checks(new)
+        && schema_rules(old) == schema_rules(new)
         && EntityChange::between(old, new).other.is_empty()
 }
 

@@ -178,6 +178,22 @@ def test_rejections_never_leave_the_elements_of_another_version(own_tenant: Node
     assert shop.skus() == ["x", "y", "z"] and len(node.sql(TAXES)) == 2
 
 
+def test_children_follow_a_changed_rule_of_their_parent(own_tenant: Node) -> None:
+    node, shop = own_tenant, Shop(own_tenant)
+
+    def require(columns: str) -> None:
+        rules = f"    rules: [{{name: complete, type: schema, required: [{columns}]}}]\n"
+        shop.pin(shop.text.replace("  - name: Line\n", f"{rules}  - name: Line\n"))
+
+    require("id")
+    shop.deliver(order(1, 1, "a", total=5), order(2, 1, "b"))
+    require("id, total")
+    assert (node.sql("SELECT id FROM orders"), shop.skus()) == ([(1,)], ["a"])
+    verify(node, "lines", "taxes")
+    require("id")
+    assert shop.skus() == ["a", "b"]
+
+
 def test_masks_lineage_and_erasure_reach_the_elements(own_tenant: Node) -> None:
     node, shop = own_tenant, Shop(own_tenant)
     shop.pin(
