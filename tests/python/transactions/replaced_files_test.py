@@ -160,15 +160,22 @@ def test_a_load_refuses_a_replaced_file_that_has_changed(node: Server, rule: str
     assert items.rows() == [(11, 1), (12, 1), (13, 1)]
 
 
-@pytest.mark.parametrize("rule", ["--mode=append", "--slice=file"])
-@pytest.mark.parametrize("added", ["", " 13,1"])
+@pytest.mark.parametrize(
+    ("rule", "correction", "again", "added"),
+    [
+        ("--mode=append", "fix.csv", "feb.csv", ""),
+        ("--mode=append", "fix.csv", "copy.csv", ""),
+        ("--mode=append", "feb.csv", "feb.csv", " 13,1"),
+        ("--slice=file", "fix.csv", "feb.csv", " 13,1"),
+    ],
+)
 def test_an_undo_does_not_restore_a_file_beside_its_reload(
-    node: Server, rule: str, added: str
+    node: Server, rule: str, correction: str, again: str, added: str
 ) -> None:
     items = Doors(node)
     load(items, "feb.csv", "id,n 11,1 11,1", rule)
-    load(items, "fix.csv", "id,n 11,5", "--replace-file", "feb.csv")
-    load(items, "feb.csv", f"id,n 11,1 11,1{added}", "--reload")
+    load(items, correction, "id,n 11,5", "--replace-file", "feb.csv")
+    load(items, again, f"id,n 11,1 11,1{added}", "--reload")
     reloaded = [(11, 1), (11, 1), *([(13, 1)] if added else [])]
     assert items.rows() == sorted([*reloaded, (11, 5)])
     reload, fix, _ = (operation["id"] for operation in node.json("undo", "items", "--list"))

@@ -100,11 +100,12 @@ fn beginning<'a>(ledger: &'a Ledger, input: &Input) -> Result<Option<&'a Deliver
     Ok(starts_with(input, old)?.then_some(old))
 }
 
-/// Returns the records of the replaced versions of an input's file that it starts with.
-fn revived_by(ledger: &Ledger, input: &Input) -> Result<RecordSet, Error> {
+/// Returns the records of the replaced files that an input's file is a copy or a longer version of.
+fn revived_by(ledger: &Ledger, input: &Input, file: &Incoming) -> Result<RecordSet, Error> {
     let mut records = RecordSet::default();
-    for old in ledger.substituted().filter(|old| old.has_path(source(input))) {
-        if starts_with(input, old)? {
+    for old in ledger.all().iter().filter(|old| old.has_substitute) {
+        let is_copy = file.content.is_some() && old.file.content == file.content;
+        if is_copy || old.has_path(&file.path) && starts_with(input, old)? {
             records = records.with(&old.records);
         }
     }
@@ -359,9 +360,11 @@ impl Job<'_> {
                     };
                     let earlier = readings(&ledger, file).filter(is_other);
                     replaced = earlier.fold(replaced, |all, old| all.with(&old.records));
-                    selection.revived = selection.revived.with(&revived_by(&ledger, first)?);
                 }
                 _ => {}
+            }
+            if decided.outcome == Outcome::Append && first.corrected().is_none() {
+                selection.revived = selection.revived.with(&revived_by(&ledger, first, file)?);
             }
             selection.replaced = selection.replaced.with(&replaced);
             selection.inputs.extend(indexes.iter().map(|at| Input {
