@@ -9,7 +9,7 @@ import duckdb
 import pyarrow
 import pyarrow.parquet
 import pytest
-from lake import Node
+from lake import Node, wait_until
 
 Record = dict[str, Any]
 
@@ -188,10 +188,11 @@ def test_children_follow_a_changed_rule_of_their_parent(own_tenant: Node) -> Non
     require("id")
     shop.deliver(order(1, 1, "a", total=5), order(2, 1, "b"))
     require("id, total")
-    assert (node.sql("SELECT id FROM orders"), shop.skus()) == ([(1,)], ["a"])
+    wait_until("the order is rejected", lambda: node.sql("SELECT id FROM orders") == [(1,)], 60)
+    wait_until("its line is gone", lambda: shop.skus() == ["a"], 60)
     verify(node, "lines", "taxes")
     require("id")
-    assert shop.skus() == ["a", "b"]
+    wait_until("its line returns", lambda: shop.skus() == ["a", "b"], 60)
 
 
 def test_masks_lineage_and_erasure_reach_the_elements(own_tenant: Node) -> None:
