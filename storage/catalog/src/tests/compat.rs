@@ -54,6 +54,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v028", 27),
     ("v029", 27),
     ("v030", 27),
+    ("v031", 27),
 ];
 
 fn dir(version: &str) -> PathBuf {

@@ -58,6 +58,8 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
     late.yields_to = delivery.records();
     late.compared = Some([(shard, 1)].into());
     late.question.iter_mut().for_each(|asked| asked.corrects = delivery.records());
+    let mut regrown = held(part(shard, run, 1, 1));
+    regrown.question.iter_mut().for_each(|asked| asked.continues = delivery.records());
     let skipped = Operation::new(delivery.id(), OperationKind::Run, "", "a.csv".into());
     let step = |name: &str, step| {
         command(
@@ -86,6 +88,7 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
             Command::NoteStream((tenant(), connector(), "s".into()), event),
         ),
         space::<Deliveries>(&delivery),
+        ("space-deliveries-continues".to_owned(), space::<Deliveries>(&regrown).1),
         space::<LateDeliveries>(&()),
         step("Operation-late-deliveries", OperationStep::ReinstateDeliveries(vec![late])),
         command("CommitBronze-deliveries", Command::CommitBronze(commit)),

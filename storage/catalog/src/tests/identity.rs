@@ -60,6 +60,12 @@ fn bookmark() -> Bookmark {
     Bookmark { name: "n".into(), address: "/sql?q=1".into(), is_pinned: true, renames: vec![] }
 }
 
+fn renamed_bookmark() -> Bookmark {
+    let table = SqlName::table("silver", "t");
+    let rename = NameMove { from: table.column("a"), to: table.column("b") };
+    Bookmark { renames: vec![rename], ..bookmark() }
+}
+
 fn save() -> Command {
     Command::SetBookmark((tenant(), user().id, "k".into()), Some(bookmark()))
 }
@@ -99,6 +105,7 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
             IdentityCommand::LimitTokens { tenant: tenant(), seconds: Some(1), shortened },
         ),
         space::<Bookmarks>(&bookmark()),
+        ("space-bookmarks-renames".to_owned(), space::<Bookmarks>(&renamed_bookmark()).1),
         command("SetBookmark", save()),
         space::<Watches>(&watch),
         command("SetWatch", Command::SetWatch(saved.clone(), Some(watch.clone()))),
