@@ -132,7 +132,7 @@ def test_a_table_of_another_pack_accepts_files_that_fit_it(loader: Loader) -> No
     # Until it has records, the built-in table would give way to a new one.
     assert " ".join(name) in loader.refusal(file, lines.format("amount", 3))
     loader.load(file, lines.format("amount", 3), *name)
-    assert "new columns: fee" in loader.refusal(file, lines.format("fee", 4), *name)
+    assert 'no column for "fee"' in loader.refusal(file, lines.format("fee", 4), *name)
     assert "pack crm" in loader.refusal(file, lines.format("amount", 5), *name, "--append")
     assert loader.values("marketing_spend", "amount::int") == [2, 3]
     repeated = lines.format("amount", 6) + " / 2026-05-02,ads,a,7 / 2026-05-02,web,a,8"
