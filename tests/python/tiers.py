@@ -35,6 +35,7 @@ LONG = [
     "taps::a_source_of_airbyte",
     "bad_input::a_full_disk",
     # Kill matrices. recovery/crash_sample_test.py is their sample in the short tier.
+    "chaos",
     "crash",
     "cluster::nothing_is_lost_or_doubled",
     "conformance::no_record_is_lost_or_doubled",
@@ -56,6 +57,9 @@ LONG = [
     "upgrade/meanings::*[stopped",
     "upgrade/meanings::*[killed",
     *(f"upgrade/meanings::*[restored-{tenant}]" for tenant in ("postgres", "first")),
+    "upgrade/folder_settings",
+    "upgrade/rewrites::a_view_that_cannot_be_rewritten",
+    "upgrade/rewrites::an_erasure_recomputes",
     *(f"distribution/demo_command::{test}" for test in ("a_", "revenue", "the_")),
     "file_formats/file_ledger::a_kill_during_a_rewrite",
     "inference/followed_files::a_snapshot_of_a_tap",
@@ -77,7 +81,6 @@ LONG = [
 
 # The short tier runs this many tests of each pool, chosen by SEED. The long tier runs the others.
 SAMPLED: list[tuple[int, list[str]]] = [
-    (1, ["chaos"]),
     # Each conformance scenario runs for one source. Airbyte has no other test in the short tier.
     (1, ["conformance::each_run_goes_on*[Airbyte]"]),
     (1, ["conformance::each_run_goes_on"]),
@@ -186,6 +189,7 @@ SAMPLED: list[tuple[int, list[str]]] = [
     # One check repeated over many inputs.
     (1, ["analytics/joins::a_join_that_exceeds"]),
     (1, ["bad_input::a_corrupted_sled"]),
+    (1, ["scale/splits::a_divided_load_equals"]),
     (2, ["repair/matrix::a_derived_object"]),
     (2, ["repair/silver::a_command_that_finds"]),
     (1, ["lookups::a_lead_is_what"]),
