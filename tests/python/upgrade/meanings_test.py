@@ -131,7 +131,8 @@ def test_tables_keep_their_rows_when_their_folders_are_read_again(lake: Lake, sl
 def test_a_held_file_can_be_applied(lake: Lake) -> None:
     node, tokens = lake
     node.token = tokens["files"]["engineer"]
-    node.cli("resolve", "held", "append", "--yes")
+    # The node may still be replacing the built-in packs of every tenant.
+    node.cli("resolve", "held", "append", "--yes", timeout=300)
     wait_until("its rows arrive", lambda: node.sql("SELECT sum(n) FROM held") == [(198,)])
 
 
