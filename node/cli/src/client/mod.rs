@@ -271,6 +271,13 @@ fn home_token_file() -> Option<PathBuf> {
     Some(config.join("lakewright/token"))
 }
 
+/// Returns whether a call failed to connect. tonic gives the same code to a call that was sent, and
+/// whose node then stopped answering pings.
+fn is_unsent(status: &Status) -> bool {
+    let mut causes = std::iter::successors(status.source(), |&cause| cause.source());
+    causes.any(|cause| cause.is::<tonic::ConnectError>())
+}
+
 /// Converts a gRPC status to an error with a suggested remedy.
 pub(crate) fn explain(status: &Status) -> Error {
     let detail = status.message();
@@ -301,11 +308,11 @@ pub(crate) fn explain(status: &Status) -> Error {
         Code::Unavailable if status.source().is_none() => {
             (ErrorCode::Unavailable, "nothing was changed")
         }
-        Code::Unavailable => (
+        Code::Unavailable if is_unsent(status) => (
             ErrorCode::Unavailable,
             "nothing was changed; check that the node is running and review its log, then retry",
         ),
-        Code::DeadlineExceeded | Code::Unknown => (
+        Code::Unavailable | Code::DeadlineExceeded | Code::Unknown => (
             ErrorCode::UnknownOutcome,
             "the outcome is unknown; check whether the command took effect before retrying",
         ),
