@@ -186,6 +186,10 @@ impl UniqueKeyHandler {
         if !is_due || !services.is_home(table.tenant_id) {
             return Ok(());
         }
+        // A check before a load's rows have arrived would postpone their check by an hour.
+        if services.catalog.view().transaction_on(table.tenant_id, &table.name)?.is_some() {
+            return Ok(());
+        }
         // A check that fails is repeated after the same interval.
         let last_duplicates = last.map_or(0, |last| last.duplicates);
         checked.insert(
