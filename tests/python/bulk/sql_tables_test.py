@@ -242,3 +242,12 @@ def test_a_coarse_timestamp_takes_the_fraction_of_an_interval(client: Client) ->
     assert client.rows("TABLE moved") == [(NOON.replace(microsecond=500_000),)]
     whole = client.arrow("SELECT at + interval '1 day' AS a, at - '1 s'::interval AS b FROM coarse")
     assert whole.schema.types == [pa.timestamp("s")] * 2
+
+
+def test_a_transaction_replaces_a_table_that_it_has_created(node: Node) -> None:
+    with connect(node, autocommit=False) as client:
+        for n, mode in enumerate(["create", "replace", "replace"]):
+            client.send("draft", {"n": [n]}, mode)
+            assert client.rows("SELECT n FROM draft") == [(n,)]
+        client.connection.commit()
+    assert node.sql("SELECT n FROM draft") == [(2,)]

@@ -160,7 +160,8 @@ impl Execution<'_> {
     /// Drops a table, but keeps the views that read it. The commit checks them against the new one.
     async fn drop_replaced(&mut self, key: String, name: &str) -> Result<(), Error> {
         let before = self.views.clone();
-        let keys = BTreeSet::from([key]);
+        let is_uncommitted = matches!(self.draft.edits.get(&key), Some((None, _)));
+        let keys = BTreeSet::from([key.clone()]);
         let readers = &self.views.readers_of(&keys) - &keys;
         let readers: Vec<_> =
             readers.iter().filter_map(|key| self.views.all.remove_entry(key)).collect();
@@ -168,6 +169,10 @@ impl Execution<'_> {
         self.views.all.extend(readers);
         self.settle_sequences(&before, false)?;
         self.draft.record(&before, &self.views);
+        if is_uncommitted {
+            // The end of the statement would otherwise take the dropped table for a committed one.
+            self.draft.edits.insert(key, (None, None));
+        }
         self.reader = self.reader.with_draft(self.views.clone())?;
         Ok(())
     }
