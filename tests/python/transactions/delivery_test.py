@@ -89,3 +89,14 @@ def test_a_rejected_record_that_an_export_drops_is_not_revived(node: Server) -> 
     items.read(w4="id,n 71,4 93,2 99,many")
     node.cli("table", "retype-column", "items", "n", "string", "--yes")
     assert items.text() == "71,4 93,2 99,many"
+
+
+def test_a_backup_of_an_earlier_export_does_not_revert_the_table(node: Server) -> None:
+    items = Folder(node, "shop,n a,1 a,1")
+    items.resolve("replace")
+    items.read(w2="shop,n b,2")
+    items.read(w3="shop,n c,3")
+    items.read(saved="shop,n b,2")
+    assert items.text() == "c,3"
+    items.read(w4="shop,n b,2")
+    assert items.text() == "b,2"

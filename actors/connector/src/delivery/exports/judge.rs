@@ -10,7 +10,7 @@ use crate::delivery::dates::Dated;
 use crate::delivery::doubts::Earlier;
 use crate::delivery::ledger::records;
 use crate::delivery::names::{folder_of, is_part, natural_order, stem};
-use crate::delivery::order::Stamp;
+use crate::delivery::order::{Stamp, is_stamped};
 use crate::delivery::{Decided, Delivered, Incoming, Ledger, Outcome, Policy};
 
 /// The files of one call, and what they are compared with.
@@ -231,6 +231,26 @@ impl Judge<'_> {
         Decided { files: parts, export: Some(export), outcome }
     }
 
+    /// Returns the replaced export with a date or number of which a file without either is a backup.
+    fn backed_up<'s>(
+        &self,
+        file: &Incoming,
+        new: &Export,
+        slice: &[&'s Delivered],
+    ) -> Option<&'s Delivered> {
+        // A file that is rewritten in place may return to an earlier state.
+        let has_new_name =
+            !file.path.is_empty() && slice.iter().all(|old| !old.has_path(&file.path));
+        let is_whole = self.slice == Slice::Table && file.manifest.is_none();
+        if !is_whole || !has_new_name || is_stamped(&file.path) {
+            return None;
+        }
+        slice.iter().copied().find(|old| {
+            let is_equal = old.export().is_some_and(|export| export.version == new.version);
+            is_equal && old.is_replaced && is_stamped(&old.path)
+        })
+    }
+
     /// Returns why an export changes nothing.
     fn skip(&self, parts: &[usize], new: &Export, slice: &[&Delivered]) -> Option<Outcome> {
         let first = &self.files[parts[0]];
@@ -258,6 +278,9 @@ impl Judge<'_> {
         };
         let unchanged = current.filter(|(export, old)| is_same(export) && !is_next(old));
         if let Some((_, old)) = unchanged.or(equal.next()) {
+            return Some(Outcome::Copy(old.path.clone()));
+        }
+        if let Some(old) = self.backed_up(first, new, slice) {
             return Some(Outcome::Copy(old.path.clone()));
         }
         if self.slice == Slice::File
