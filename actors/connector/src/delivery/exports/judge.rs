@@ -231,7 +231,7 @@ impl Judge<'_> {
         Decided { files: parts, export: Some(export), outcome }
     }
 
-    /// Returns the replaced export with a date or number of which a file without either is a backup.
+    /// Returns the replaced export that a file is a backup of. Only the export has a date or number.
     fn backed_up<'s>(
         &self,
         file: &Incoming,
@@ -297,9 +297,12 @@ impl Judge<'_> {
                 return Some(Outcome::Copy(first.path.clone()));
             }
         }
+        // An export that returns to an earlier state is no copy of that state's backup.
+        let returns = exports().any(|(export, old)| is_same(export) && is_next(old));
         let original = |at: &usize| {
             let file = &self.files[*at];
             let original = self.earlier.original(self.policy, file);
+            let original = original.filter(|old| !returns || is_stamped(&old.path));
             original.filter(|old| old.path != file.path && !self.is_succeeded(old, file))
         };
         // The export was moved or copied as a whole.
