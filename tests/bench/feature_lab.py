@@ -11,7 +11,7 @@ from typing import Any
 import duckdb
 import openpyxl
 import psycopg
-from interfaces import Sql, User, copy_from, fetch, open_ducklake
+from interfaces import Operator, Sql, User, copy_from, fetch, open_ducklake
 from lakewright import lake
 
 COLUMNS = """id bigint PRIMARY KEY, email text, region text, account bigint, amount bigint,
@@ -77,7 +77,7 @@ class Lab:
         node.cli("user", "create", "--email", VIEWER, "--role", "viewer")
         self.user = User(node, node.token, cleanup)
         self.viewer = User(node, node.json("token", "create", "--user", VIEWER)["secret"], cleanup)
-        self.operator = User(node, (node.data / "admin.token").read_text().strip(), cleanup)
+        self.operator = Operator(node, (node.data / "admin.token").read_text().strip(), cleanup)
         self.peers: dict[str, Sql] = {
             "PostgreSQL": partial(fetch, postgres),
             "DuckLake": partial(fetch, self.ducklake),
@@ -103,7 +103,7 @@ class Lab:
     def path(self, name: str) -> Path:
         return self.folder / str(self.fill(name))
 
-    def cli(self, command: str, user: User | None = None) -> Any:
+    def cli(self, command: str, user: Operator | None = None) -> Any:
         return (user or self.user).cli(*self.fill(shlex.split(command)))
 
     def write(self, name: str, query: str) -> None:

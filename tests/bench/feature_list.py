@@ -26,8 +26,10 @@ from ingestion_pages import submit, upload
 
 Step = Callable[[Lab], Any]
 Reader = Callable[[Any], Rows]
-WRITERS = ("CLI", "Flight", "pgwire", "HTTP")
-READERS = (*WRITERS, "MCP")
+WRITERS = ("CLI", "Flight", "pgwire")
+# The console's editor changes views and policies, but no table.
+EDITORS = (*WRITERS, "HTTP")
+READERS = (*EDITORS, "MCP")
 PUSH_ROWS = 10_000
 
 
@@ -146,8 +148,9 @@ def load(file: str, table: str, replace_file: str = "") -> dict[str, Way]:
 
     def by_console(lab: Lab) -> None:
         path = lab.path(file)
-        preview = upload(lab.user.console, {path.name: path.read_bytes()})
-        submit(lab.user.console, preview, "load", name=lab.fill(table))
+        form = upload(lab.user.console, {path.name: path.read_bytes()})
+        for action in ("preview", "load"):
+            form = submit(lab.user.console, form, action, name=lab.fill(table))
 
     options = {"name": table, "replace_file": replace_file}
     flags = f"--replace-file {replace_file}" if replace_file else ""
@@ -250,7 +253,7 @@ def writing(command: str, pattern: str, read: Callable[[list[Any]], Rows]) -> Wa
 def exported_totals(parts: Sequence[Any]) -> Rows:
     files: dict[str, list[bytes]] = {}
     for part in parts:
-        if "/sales/" in part.path:
+        if part.path == "silver/sales.parquet":
             files.setdefault(part.path, []).append(part.data)
     return parquet_totals([io.BytesIO(b"".join(chunks)) for chunks in files.values()])
 
@@ -296,7 +299,7 @@ READS = [
         "PostgreSQL": Way(lambda lab: copy_to(lab.postgres), csv_totals),
         "DuckLake": Way(lambda lab: lab.ducklake.execute(DOWNLOAD).to_arrow_table(), count_and_sum),
     }, DOWNLOADED, is_bulk=True),
-    Feature("query a metric", sql(REVENUE, PEERS) | sql(MEASURE + " GROUP BY 1", WRITERS) | {
+    Feature("query a metric", sql(REVENUE, PEERS) | sql(MEASURE + " GROUP BY 1", EDITORS) | {
         "CLI": cli("metric query revenue --by region", json_regions),
         "gRPC": grpc("AnswerQuestion", arrow_regions, metrics=["revenue"], by=["region"]),
         "HTTP": page("/metrics?metric=revenue&by=region",
@@ -331,7 +334,7 @@ READS = [
         before=cli("""sql "ALTER POLICY visible ON sales USING (region = 'area1')" """).act),
     Feature("search", {
         name: Way(way.act, tags)
-        for name, way in sql("SELECT note FROM search('sales_text', 'ref{k}x')", WRITERS).items()
+        for name, way in sql("SELECT note FROM search('sales_text', 'ref{k}x')", EDITORS).items()
     } | {
         "HTTP": page("/search?q=ref{k}x", tags),
         "MCP": mcp("search", tags, query="ref{k}x"),
@@ -369,12 +372,12 @@ STATEMENTS = [
         "SELECT min(account), max(account) FROM stock", "SELECT {n}, {n}", is_bulk=True),
     Feature("create a materialized view",
         sql("CREATE MATERIALIZED VIEW m{n} AS SELECT region, sum(amount) AS total FROM sales "
-            "GROUP BY 1", (*WRITERS, "PostgreSQL")),
+            "GROUP BY 1", (*EDITORS, "PostgreSQL")),
         REVENUE, "SELECT region, total FROM m{n}", is_bulk=True),
     Feature("one row into a materialized view", {"pgwire": Way(insert_until_counted)}
         | sql(NEW_ENTRY + "; REFRESH MATERIALIZED VIEW ledger_counts", ["PostgreSQL"]),
         "SELECT 1", COUNTED_ENTRY, is_level=True),
-    Feature("change a policy", sql("ALTER POLICY visible ON sales USING (id = {k})", WRITERS) | {
+    Feature("change a policy", sql("ALTER POLICY visible ON sales USING (id = {k})", EDITORS) | {
         "gRPC": grpc("ChangeAccess", sql="ALTER POLICY visible ON sales USING (id = {k})"),
     }, "SELECT {k}", "SELECT id FROM sales", is_level=True, is_observed_by_viewer=True),
 ]
@@ -394,7 +397,7 @@ ADMINISTRATION = [
     }, "SELECT {k}", "SELECT k FROM applied{n}", declare_view, is_level=True),
     Feature("export the Silver tables", {
         "CLI": writing("tenant export-data bench {dir}/data{n} --schema silver",
-            "data{n}/**/sales/*.parquet", parquet_totals),
+            "data{n}/silver/sales.parquet", parquet_totals),
         "gRPC": grpc("ExportTenantData", exported_totals, schemas=["silver"]),
     }, DOWNLOADED, is_bulk=True),
     Feature("back up the catalog", {
@@ -428,7 +431,7 @@ TABLE_CHANGES = [
         "gRPC": grpc("AlterTable", table="orders", rename="r{n}"),
     }, "SELECT {rows}", "SELECT count(*) FROM r{n}",
         after=cli("table rename r{n} orders --yes").act, is_level=True),
-    Feature("delete a table", sql("DROP TABLE orders", WRITERS) | {
+    Feature("delete a table", sql("DROP TABLE silver.orders", WRITERS) | {
         "CLI": cli("table delete silver.orders --yes"),
         "gRPC": grpc("Delete", table="silver.orders"),
         "HTTP": confirm("delete"),

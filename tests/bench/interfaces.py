@@ -55,13 +55,25 @@ def open_ducklake(folder: Path) -> duckdb.DuckDBPyConnection:
     return db
 
 
-class User:
-    """`HTTP` is the console, except for pushes. Only the CLI connects anew for each call."""
+class Operator:
+    """Has only the CLI and gRPC, because the cluster's administrator may read no rows."""
 
     def __init__(self, node: lake.Node, token: str, cleanup: ExitStack) -> None:
         self.node = node
         self.token = token
         self.api = cleanup.enter_context(Api(node, token))
+
+    def cli(self, *arguments: str) -> Any:
+        output = self.node.cli(*arguments, token=self.token, timeout=600).stdout
+        # A statement without rows prints only its tag.
+        return json.loads(output) if output.startswith(("[", "{")) else None
+
+
+class User(Operator):
+    """`HTTP` is the console, except for pushes. Only the CLI connects anew for each call."""
+
+    def __init__(self, node: lake.Node, token: str, cleanup: ExitStack) -> None:
+        super().__init__(node, token, cleanup)
         self.flight = cleanup.enter_context(node.connect(token)).cursor()
         cleanup.callback(self.flight.close)
         self.pgwire = cleanup.enter_context(
@@ -78,11 +90,6 @@ class User:
             "HTTP": self.console_sql,
             "MCP": lambda sql: self.mcp("run_sql", sql=sql)["rows"],
         }
-
-    def cli(self, *arguments: str) -> Any:
-        output = self.node.cli(*arguments, token=self.token, timeout=600).stdout
-        # A statement without rows prints only its tag.
-        return json.loads(output) if output.startswith(("[", "{")) else None
 
     def grpc(self, call: str, /, **fields: Any) -> list[Any]:
         return list(self.api.start(call, iter([message(call, **fields)])))
