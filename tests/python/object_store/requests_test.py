@@ -93,9 +93,12 @@ def test_a_small_change_is_published_with_six_puts(sales: Sales, meter: Meter) -
         sales.publish("silver.sale")
     sale_calls = [call for call in calls if "/entity=sale/" in call.target]
     assert not listings(sale_calls, "")
-    assert 4 <= sum(call.has_write_price for call in sale_calls) <= 6
     fetched = [call.target for call in sale_calls if call.method == "GET"]
-    assert len(fetched) <= 4 and all("/_iceberg/metadata/" in key for key in fetched), fetched
+    assert all("/_iceberg/metadata/" in key for key in fetched), fetched
+    manifests = {key for key in fetched if not key.endswith((".metadata.json", ".list.avro"))}
+    # One file ID in 64 ends a group, so the row's two versions can be in two pairs of manifests.
+    assert len(manifests) <= 4 and len(fetched) <= 2 + len(manifests), fetched
+    assert 4 <= sum(call.has_write_price for call in sale_calls) <= 4 + max(2, len(manifests))
 
 
 def test_a_push_stream_is_listed_only_for_requests_with_keys(node: Node, meter: Meter) -> None:
