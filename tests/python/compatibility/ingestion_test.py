@@ -78,6 +78,28 @@ def test_equal_daily_files_add_rows_but_their_copies_do_not(shared_node: Node, s
     folder.verify()
 
 
+@pytest.mark.parametrize("shards", [1, 3])
+@pytest.mark.parametrize("is_confirmed", [False, True])
+def test_a_copy_that_arrives_with_its_original_adds_no_rows(
+    shared_node: Node, shards: int, is_confirmed: bool
+) -> None:
+    folder = Folder(shared_node, KEYLESS, shards=shards)
+    if is_confirmed:
+        shared_node.cli("load", "--name=cell", "--mode=append")
+    # So many files of one size put some copies in other shards than their originals.
+    numbers = range(10, 40)
+    for n in numbers:
+        for name in (f"live_{n}.csv", f"live_{n} (1).csv", f"live_{n}_copy.csv"):
+            folder.write(name, f"a{n}")
+    rows = " ".join(f"a{n}" for n in numbers)
+    assert folder.run() == rows
+    assert (folder.run(), folder.records()) == (rows, len(numbers))
+    for n in numbers:
+        folder.write(f"live_{n}.csv", f"a{n} b{n}")
+    assert folder.run().split() == [f"{k}{n}" for k in "ab" for n in numbers]
+    folder.verify()
+
+
 def test_load_adds_equal_daily_files(loader: Loader) -> None:
     def added(name: str) -> int:
         return loader.load(name, "site,n / a,1", "--name=meter", "--mode=append")["inserted"]

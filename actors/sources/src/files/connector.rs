@@ -28,6 +28,7 @@ use super::decide::snapshot::mirrors;
 use super::decode::open::further::Version;
 use super::decode::open::inspect::sheet_streams;
 use super::find::listing::{Extent, Listing};
+use super::find::names::shard_key;
 use super::find::source::SourceFile;
 
 /// Builds `files` connectors.
@@ -133,6 +134,7 @@ impl FilesConnector {
         let former = former.and_then(|position| Position::decode(Some(&position)).ok());
         let store = SegmentStore::new(store, BUDGET / config.shards as usize);
         engine.bookmarks = Some(Bookmarks::new(engine.listing.clone(), store, former));
+        engine.siblings.host = (config.shards > 1).then(|| Arc::clone(&self.host));
         Ok(())
     }
 
@@ -285,8 +287,7 @@ impl Connector for FilesConnector {
             ));
         }
         let n = self.config.shards;
-        let key = |i: u32| if n == 1 { "0".to_owned() } else { format!("{i}/{n}") };
-        Ok((0..n).map(|i| SourceShard { key: key(i), parents: Vec::new() }).collect())
+        Ok((0..n).map(|i| SourceShard { key: shard_key(i, n), parents: Vec::new() }).collect())
     }
 
     async fn open(&self, open: OpenShard) -> Result<Box<dyn ShardReader>, SourceError> {

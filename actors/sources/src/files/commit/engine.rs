@@ -6,6 +6,7 @@ mod ending;
 mod intake;
 mod mirror;
 mod pass;
+mod siblings;
 mod slices;
 mod survey;
 pub(crate) mod suspects;
@@ -33,6 +34,7 @@ use crate::files::find::listing::{FileInfo, Listing};
 use crate::files::find::source::{FileError, SourceFile};
 use ending::retry_error;
 use intake::Intake;
+use siblings::Siblings;
 use slices::Slices;
 use survey::pull;
 
@@ -67,6 +69,7 @@ pub struct Engine {
     /// Unset if the files are read only once, or mirrored.
     pub bookmarks: Option<Bookmarks>,
     pub(super) intake: Intake,
+    pub siblings: Siblings,
     /// The files that form exports, which the watermarks do not cover.
     pub slices: Slices,
     /// The tenant's inputs that have crashed a node, if this is a node.
@@ -118,6 +121,7 @@ impl Engine {
             state,
             bookmarks: None,
             intake: Intake::default(),
+            siblings: Siblings::default(),
             slices: Slices::default(),
             suspects: None,
             watched: None,
@@ -173,6 +177,7 @@ impl Engine {
             // Roll back. The next step lists again and starts from the same position.
             self.state = saved;
             self.bookmarks.iter_mut().for_each(Bookmarks::roll_back);
+            self.siblings.waiting.clear();
             self.notices.truncate(reported);
             self.current = None;
             self.queue.clear();

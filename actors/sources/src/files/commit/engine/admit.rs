@@ -41,6 +41,11 @@ impl Engine {
                 self.state.entries.insert(seen.name.clone(), bookmarks.skip(&seen, content));
                 return Ok(None);
             }
+            Planned::Wait(original) => {
+                bookmarks.keep_unread(&listed.name);
+                self.siblings.waiting.insert(listed.name.clone(), (listed.clone(), original));
+                return Ok(None);
+            }
             _ => SourceFile::open_hashed(&self.listing.root, listed)?,
         };
         let (mut arrival, content, is_taken) = match planned {

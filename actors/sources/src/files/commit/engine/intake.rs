@@ -39,6 +39,8 @@ pub(crate) enum Planned {
     Read(FileInfo, Content, Arrival, bool),
     /// Skip this version, which is a copy.
     Skip(FileInfo, Content),
+    /// Leave it to a later pass, because another shard has yet to commit this equal file.
+    Wait(FileInfo),
     /// Report why it cannot be opened.
     Fail(FileError),
 }
@@ -399,8 +401,10 @@ impl Engine {
         }
         let listed = Vec::from_iter(new.iter().map(|file| file.listed.clone()));
         let ledger = self.ledger_for(&listed);
+        let candidates = self.siblings.candidates(&self.intake.policy, &listed);
+        let unread = listed.iter().chain(candidates.values().flatten());
         let mut sizes = HashMap::<u64, usize>::new();
-        for size in listed.iter().map(|f| f.size).chain(ledger.all().iter().map(|o| o.file.size)) {
+        for size in unread.map(|f| f.size).chain(ledger.all().iter().map(|o| o.file.size)) {
             *sizes.entry(size).or_default() += 1;
         }
         let mut versions = Vec::new();
@@ -415,6 +419,15 @@ impl Engine {
         // The files that belong to exports are not among these.
         let mut policy = self.intake.policy;
         policy.rule = if policy.is_keyed { Rule::Merge } else { Rule::Append };
+        let mut originals =
+            self.find_originals(&policy, &ledger, &candidates, &versions, &incoming)?;
+        // A file that waits must not become the original of another.
+        for at in (0..versions.len()).rev() {
+            if let Some(original) = originals.remove(&at) {
+                incoming.remove(at);
+                self.intake.planned.insert(versions.remove(at).0.name, Planned::Wait(original));
+            }
+        }
         let root = self.root_path();
         let plan = decide(&policy, &ledger, &incoming, &|old| self.is_gone(&root, old));
         let taken = self.taken_labels(&ledger, &listed);

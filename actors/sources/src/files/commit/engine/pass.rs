@@ -168,6 +168,7 @@ impl Engine {
         let mut differences = Differences::new(&extent, is_retry);
         let mut sieve = ListingFilter::new(&self.state, settled, longest_upload);
         let mut parts = Vec::new();
+        let mut uncommitted = self.siblings.begin_listing(&self.stream, self.shard.1)?;
         self.listing.each(&extent, &mut |f| {
             if let Some(bookmarks) = &self.bookmarks {
                 bookmarks.observe(&mut differences, &self.state, &f, self.is_assigned(&f));
@@ -182,8 +183,11 @@ impl Engine {
                 }
                 inventory.observe(&f);
                 sieve.observe(f);
+            } else if self.config.feeds(&f.name, &self.stream) {
+                uncommitted.observe(f, self.shard.1);
             }
         })?;
+        self.siblings.end_listing(uncommitted);
         let listed = sieve.end();
         if !self.take_listing(parts)? {
             self.listing.take_skipped();
@@ -285,6 +289,7 @@ impl Engine {
             wanted_files.retain(|f| f.time <= state.bound(i64::MIN) || is_begun(f));
         }
         bookmarks.omit_resting(wanted_files);
+        wanted_files.retain(|f| !self.siblings.is_waiting(f));
         bookmarks.end_listing(differences, wanted_files.is_empty() && !state.is_in_pass());
         Ok(())
     }
