@@ -89,7 +89,7 @@ def test_a_copy_that_arrives_with_its_original_adds_no_rows(
     # So many files of one size put some copies in other shards than their originals.
     numbers = range(10, 40)
     for n in numbers:
-        for name in (f"live_{n}.csv", f"live_{n} (1).csv", f"live_{n}_copy.csv"):
+        for name in (f"live_{n} (1).csv", f"live_{n}.csv", f"live_{n}_copy.csv"):
             folder.write(name, f"a{n}")
     rows = " ".join(f"a{n}" for n in numbers)
     assert folder.run() == rows

@@ -1,5 +1,8 @@
 """Late, corrected and ambiguous files, and a table's rule."""
 
+import io
+import zipfile
+
 import pytest
 from lake import Node
 
@@ -48,6 +51,43 @@ def test_dates_order_the_files_that_arrive_together(node: Server, door: str) -> 
     table.send(door, {"first.csv": keyed("a0 b1")})
     table.send(door, {"x_Apr_06.csv": keyed("a2 b1"), "x_Mar_30.csv": keyed("a1 b1")})
     assert words(table) == "a2 b1"
+
+
+@pytest.mark.parametrize(
+    "rule", [("--mode", "merge"), ("--slice", "table")], ids=["merge", "table"]
+)
+def test_a_file_whose_date_has_two_places_in_the_order_waits(
+    node: Server, rule: tuple[str, str]
+) -> None:
+    table = Doors(node)
+    table.load({"x_02-04-2026.csv": keyed("a2 b2")}, *rule)
+    table.has_table = True
+    late = {"x_05-03-2026.csv": keyed("a1 b1")}
+    assert "may be older than x_02-04-2026.csv" in table.load(late)
+    assert "may be older than x_02-04-2026.csv" in table.watch(late)
+    assert words(table) == "a2 b2"
+    node.cli("resolve", "items", "apply", "--file", "x_05-03-2026.csv", "--yes")
+    assert words(table) == "a1 b1"
+    # This date shows that the day comes first, and settles the order of later files.
+    table.watch({"x_13-04-2026.csv": keyed("a3 b3")})
+    table.watch({"x_01-05-2026.csv": keyed("a4 b4")})
+    assert words(table) == "a4 b4"
+    node.cli("table", "verify", "items", "--from-bronze")
+
+
+def test_exports_with_such_dates_need_the_users_order(node: Server) -> None:
+    table = Doors(node)
+    table.load({"first.csv": keyed("a0 b0")}, "--slice", "table")
+    exports = {"x_05-03-2026.csv": keyed("a1 b1"), "x_02-04-2026.csv": keyed("a2 b2")}
+    archive = io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as members:
+        for name, text in exports.items():
+            members.writestr(name, text)
+    assert "may be older than" in table.load({"all.zip": archive.getvalue()})
+    assert "may be older than" in table.load(exports)
+    assert words(table) == "a0 b0"
+    node.cli("load", *(str(table.home / "downloads" / name) for name in exports), "--name", "items")
+    assert words(table) == "a2 b2"
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,9 @@ use super::names::{folder_of, month, own_folder, runs, stem};
 
 /// Days are only compared, so every month has 31.
 pub(super) const YEAR: i64 = 12 * 31;
-/// The readings are year first, month first, day first, and this one.
+// The indexes of the readings. Reading 0 has the year first.
+pub(super) const MONTH_FIRST: usize = 1;
+pub(super) const DAY_FIRST: usize = 2;
 pub(super) const WITHOUT_YEAR: usize = 3;
 
 /// The day that each reading gives.
@@ -39,6 +41,12 @@ fn short_year(text: &str) -> Option<i64> {
 fn day(year: Option<i64>, of_year: &str, of_month: &str) -> Option<i64> {
     let months = month(of_year).map(|at| at as i64).or_else(|| Some(number(of_year, 12)? - 1))?;
     Some(year? * YEAR + months * 31 + number(of_month, 31)? - 1)
+}
+
+/// Returns the day of a time in microseconds.
+pub(super) fn day_of(time: i64) -> i64 {
+    let at = DateTime::from_timestamp_micros(time).unwrap_or_default();
+    i64::from(at.year()) * YEAR + i64::from(at.month0() * 31 + at.day0())
 }
 
 fn week(word: &str, count: &str) -> Option<i64> {
@@ -138,8 +146,7 @@ impl Dated {
 
     /// Returns whether every reading is a later day than that of a time in microseconds.
     pub fn is_after(&self, time: i64) -> bool {
-        let at = DateTime::from_timestamp_micros(time).unwrap_or_default();
-        let day = i64::from(at.year()) * YEAR + i64::from(at.month0() * 31 + at.day0());
+        let day = day_of(time);
         self.days.iter().flatten().all(|possible_day| *possible_day > day)
     }
 

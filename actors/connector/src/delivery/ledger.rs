@@ -1,14 +1,13 @@
 //! The files that a table has received, however they arrived.
 
-use lakewright_catalog::records::{
-    Disposition, Evidence, Export, LoadedFile, Question, RecordSet, Rule,
-};
+use lakewright_catalog::records::{Evidence, Export, LoadedFile, Question, RecordSet, Rule};
 use lakewright_proto::RunId;
 use lakewright_storage::clock::now_us;
 use sha2::{Digest as _, Sha256};
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::dates::Dated;
+use super::effect;
 use super::names::{folder_of, without_download};
 use super::order::{Listed, Readings, Stamp, order};
 
@@ -118,7 +117,7 @@ pub struct Ledger {
     /// The records of the files that the ledger no longer has.
     pub forgotten: RecordSet,
     /// The time at which it was read, in microseconds.
-    now: i64,
+    pub(super) now: i64,
 }
 
 impl Ledger {
@@ -194,12 +193,7 @@ impl Ledger {
             return None;
         }
         let reason = "it has changed since another file replaced it, and may bring back its rows";
-        let effect = match rule {
-            Rule::Append => Disposition::Append,
-            Rule::Merge => Disposition::Merge,
-            Rule::Replace(_) => Disposition::Replace,
-        };
-        let question = Question::about_file(path.to_owned(), reason.to_owned(), effect);
+        let question = Question::about_file(path.to_owned(), reason.to_owned(), effect(rule));
         Some(Question { continues: inherited.with(&records(start)), ..question })
     }
 
@@ -239,7 +233,7 @@ impl Ledger {
         Readings::of(&[vec![date], others].concat())
     }
 
-    fn stamped(&self) -> impl Iterator<Item = (&Delivered, &Stamp)> {
+    pub(super) fn stamped(&self) -> impl Iterator<Item = (&Delivered, &Stamp)> {
         self.files[self.files.len() - self.stamps.len()..].iter().zip(&self.stamps)
     }
 

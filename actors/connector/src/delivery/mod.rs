@@ -7,13 +7,15 @@
 //! 1. A table has one [`Rule`]: append, merge by key, or replace a slice.
 //! 2. Until the rule is confirmed, a file that could double or delete rows is held, and the table
 //!    has one question, a [`Choice`].
-//! 3. Order comes from the records' version, else from the names, else from arrival.
+//! 3. Order comes from the records' version, else from the names, else from arrival. A file is
+//!    held if the names give two orders.
 //!
 //! A **slice** is the rows that one export replaces: those of a period, folder or file, those that
 //! share a column's values with it, or all. A **held** file is in Bronze, but has no effect on the
 //! table until a user decides. A **doubt** is the reason for holding it. A **survey** is a sample
 //! of a file's records, by which files are compared.
 
+mod ambiguity;
 mod choice;
 mod dates;
 mod doubts;
@@ -29,7 +31,9 @@ mod survey;
 
 use std::sync::Arc;
 
-use lakewright_catalog::records::{Export, LoadedFile, Question, RecordSet, Rule, Slice};
+use lakewright_catalog::records::{
+    Disposition, Export, LoadedFile, Question, RecordSet, Rule, Slice,
+};
 
 pub use self::choice::{Answer, Choice};
 use self::doubts::Earlier;
@@ -55,6 +59,8 @@ pub struct Policy {
     pub rows: u64,
     /// Whether the user wants every file applied, so that none is skipped, held or late.
     pub is_forced: bool,
+    /// Whether the user has given the files their places, so that none is held for its name.
+    pub is_arranged: bool,
 }
 
 impl Policy {
@@ -62,6 +68,15 @@ impl Policy {
     pub fn needs_survey(&self, files: usize) -> bool {
         let has_parts = matches!(self.rule, Rule::Replace(Slice::Table | Slice::Column(_)));
         !self.is_confirmed || has_parts && files > 1
+    }
+}
+
+/// Returns what applying a held file does under a rule.
+fn effect(rule: Rule) -> Disposition {
+    match rule {
+        Rule::Append => Disposition::Append,
+        Rule::Merge => Disposition::Merge,
+        Rule::Replace(_) => Disposition::Replace,
     }
 }
 
@@ -171,8 +186,12 @@ pub fn decide(
     let (exported, single): (Vec<usize>, Vec<usize>) = (0..files.len()).partition(is_exported);
     let mut earlier = Earlier::new(ledger, is_gone);
     let mut deliveries = Vec::new();
+    let unordered = ambiguity::questions(policy, ledger, files);
     for at in single {
-        let outcome = outcome(policy, ledger, &earlier, &files[at]);
+        let outcome = match (outcome(policy, ledger, &earlier, &files[at]), unordered.get(&at)) {
+            (Outcome::Merge(_), Some(question)) => Outcome::Held(question.clone()),
+            (outcome, _) => outcome,
+        };
         match &outcome {
             Outcome::Copy(_) => {}
             Outcome::Held(question) => earlier.add(files[at].entry(Some(question.clone()))),
@@ -180,7 +199,7 @@ pub fn decide(
         }
         deliveries.push(Decided { files: vec![at], export: None, outcome });
     }
-    deliveries.extend(exports::judge(policy, slice, ledger, &earlier, files, exported));
+    deliveries.extend(exports::judge(policy, slice, ledger, &earlier, files, exported, &unordered));
     Plan { deliveries, question: Choice::of(policy, earlier.files()) }
 }
 

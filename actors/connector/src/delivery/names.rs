@@ -120,6 +120,19 @@ pub fn family(path: &str) -> String {
     name.split(|c: char| !c.is_alphabetic()).filter(|w| w.len() > 1 && !is_month(w)).collect()
 }
 
+/// Returns whether two names differ only in their numbers and months, or in a random part.
+pub(super) fn share_pattern(a: &str, b: &str) -> bool {
+    let shape = |path: &str| {
+        let name = stem(file_name(path)).text;
+        if name.chars().all(|c| c.is_ascii_hexdigit() || c == '-') {
+            return Some((String::new(), name.len()));
+        }
+        let (prefix, suffix) = name.split_once(|c: char| !c.is_alphanumeric())?;
+        Some((prefix.to_owned(), suffix.len()))
+    };
+    family(a) == family(b) || shape(a).is_some() && shape(a) == shape(b)
+}
+
 /// Returns a file's name without the number that a folder gives it if the name was taken.
 pub fn without_number(label: &str) -> &str {
     let numbered = label.rsplit_once('~').filter(|(_, id)| id.parse::<u64>().is_ok());

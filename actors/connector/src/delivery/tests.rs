@@ -8,6 +8,7 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
+use chrono::{DateTime, Utc};
 use lakewright_proto::ShardId;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -22,6 +23,7 @@ const APPEND: Policy = Policy {
     has_version: false,
     rows: 0,
     is_forced: false,
+    is_arranged: false,
 };
 const MERGE: Policy = Policy { rule: Rule::Merge, is_keyed: true, ..APPEND };
 
@@ -97,6 +99,10 @@ impl Table {
             Outcome::Append => "append".to_owned(),
             Outcome::Merge(later) if later.is_empty() => "merge".to_owned(),
             Outcome::Merge(_) => "late".to_owned(),
+            Outcome::Held(asked) if !asked.is_about_rule() => {
+                question = Some(asked);
+                "held".to_owned()
+            }
             Outcome::Held(asked) => format!("held:{}", question.insert(asked).likely),
             Outcome::Replace(records) => {
                 for old in self.files.iter_mut().filter(|o| o.records.without(&records).is_empty())
@@ -254,13 +260,78 @@ fn order_comes_from_the_version_or_else_the_names_or_else_arrival() {
         ("n_9.csv=a1; n_10.csv=a2", "merge"),
         ("n_1231.csv=a1; n_0101.csv=a2", "merge"),
         ("dec.csv=a1; jan.csv=a2", "merge"),
-        ("a_05-03-2026.csv=a1; a_02-04-2026.csv=a2", "merge"),
         ("part-1.csv=a1; part-0.csv=a2", "merge"),
         ("z.csv=a1; a.csv=a2", "merge"),
     ];
     check(confirmed(MERGE), &histories);
     let versioned = Policy { has_version: true, ..confirmed(MERGE) };
     check(versioned, &[("a_2026-02-01.csv=a1; a_2026-01-31.csv=a2", "merge")]);
+}
+
+#[test]
+fn a_file_is_held_if_its_order_depends_on_how_dates_are_read() {
+    let histories = [
+        ("a_05-03-2026.csv=a1; a_02-04-2026.csv=a2", "held"),
+        ("a_02-04-2026.csv=a1; a_05-03-2026.csv=a2", "held"),
+        ("a_05032026.csv=a1, a_02042026.csv=a2", "merge held"),
+        ("05-03-2026/a.csv=a1; 02-04-2026/a.csv=a2", "held"),
+        ("a_05-03-2026.csv=a1; a_02-04-2026.csv=a2; a_06-05-2026.csv=a3", "merge"),
+        ("a_01-03-2026.csv=a1; a_01-04-2026.csv=a2", "merge"),
+        ("a_13-02-2026.csv=a0; a_05-03-2026.csv=a1; a_02-04-2026.csv=a2", "merge"),
+        ("a_13-02-2026.csv=a0; a_02-04-2026.csv=a1; a_05-03-2026.csv=a2", "late"),
+        ("a_05-03-2026.csv=a1, a_02-04-2026.csv=a2, a_13-04-2026.csv=a3", "merge merge merge"),
+        ("a_02-04-2026.csv=a1; a_05-03-2026.csv=a2, a_13-03-2026.csv=a3", "held late"),
+        ("a_05-03-2026.csv=a1; a_13-03-2026.csv=a2, a_02-04-2026.csv=a3", "merge merge"),
+        ("a_2026-01-01.csv=a0; a_02-04-2026.csv=a1; a_05-03-2026.csv=a2", "held"),
+    ];
+    check(confirmed(MERGE), &histories);
+    let histories = [
+        ("a_05-03-2026.csv=a1; a_02-04-2026.csv=a2", "held"),
+        ("a_05-03-2026.csv=a1, a_02-04-2026.csv=a2", "replace1 held"),
+        (
+            "a_05-03-2026.csv=a1, a_02-04-2026.csv=a2, a_06-05-2026.csv=a3",
+            "outdated outdated replace1",
+        ),
+        ("a_13-02-2026.csv=a0; a_05-03-2026.csv=a1; a_02-04-2026.csv=a2", "replace1"),
+        ("a_02-04-2026.csv=a1; a_06-03-2026.csv=a2; a_05-03-2026.csv=a3", "held"),
+        ("a_02-04-2026.csv=a1; a_06-03-2026.csv=a2, a_05-03-2026.csv=a3", "held held"),
+    ];
+    check(replace(Slice::Table), &histories);
+    let history = "a_05-03-2026.csv=a1; a_02-04-2026.csv=a2";
+    check(confirmed(APPEND), &[(history, "append")]);
+    check(Policy { has_version: true, ..confirmed(MERGE) }, &[(history, "merge")]);
+    check(Policy { is_forced: true, ..confirmed(MERGE) }, &[(history, "merge")]);
+    check(Policy { is_arranged: true, ..confirmed(MERGE) }, &[(history, "merge")]);
+}
+
+#[test]
+fn a_file_that_arrives_on_its_date_shows_how_its_series_is_read() {
+    let mut table = Table::default();
+    table.receive(confirmed(MERGE), "a_05-01-2026.csv=a1");
+    table.files[0].arrived =
+        "2026-01-05T12:00:00Z".parse::<DateTime<Utc>>().unwrap().timestamp_micros();
+    for arrival in ["a_02-02-2026.csv=a2", "a_02-03-2026.csv=a3", "a_01-04-2026.csv=a4"] {
+        assert_eq!(table.receive(confirmed(MERGE), arrival), ["merge"], "{arrival}");
+    }
+    assert_eq!(table.receive(confirmed(MERGE), "a_09-03-2026.csv=a5"), ["held"]);
+}
+
+#[test]
+fn a_backup_of_a_replaced_export_is_a_copy_but_the_next_of_its_series_is_not() {
+    let histories = [
+        ("day_8.csv=a1; day_9.csv=a2; saved.csv=a1", "copy"),
+        ("day_8.csv=a1; day_9.csv=a2; day_8_copy.csv=a1", "copy"),
+        ("day_8.csv=a1; day_9.csv=a2; backup_1.csv=a1", "held"),
+        ("day_8.csv=a1; day_9.csv=a2; day_10_fixed.csv=a1", "held"),
+        ("9f86d081.csv=a1; 2c26b46b.csv=a2; fcde2b2e.csv=a1", "replace1"),
+        ("all.csv=a1; all.csv=a2; all_backup.csv=a1", "copy"),
+        ("day_8.csv=a1; day_9.csv=a2; day_10.csv=a1", "replace1"),
+        ("s-f3ab.csv=a1; s-c0de.csv=a2; s-beef.csv=a1", "replace1"),
+        ("run_8/a.csv=a1; run_9/a.csv=a2; run_10/a.csv=a1", "replace1"),
+        ("monday.csv=a1; tuesday.csv=a2; friday.csv=a1", "replace1"),
+        ("a_2026-01-01.csv=a1; a_2026-01-02.csv=a2; a_2026-01-03_fixed.csv=a1", "replace1"),
+    ];
+    check(replace(Slice::Table), &histories);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Compares the members of an archive with each other. The ledger knows only the whole archive.
 
 use lakewright_actors::pipeline::Pipeline;
-use lakewright_catalog::records::{Rule, Slice};
+use lakewright_catalog::records::{Question, Rule, Slice};
 use lakewright_connector::delivery::{
     Answer, Choice, Delivered, Incoming, Ledger, Outcome, Plan, Policy, decide,
 };
@@ -41,6 +41,13 @@ impl Job<'_> {
         }
         if policy.rule == Rule::Replace(Slice::Table) {
             let mut exports = decide_alone(&policy, &files).deliveries;
+            for export in &exports {
+                if let Outcome::Held(Question { file, reason, .. }) = &export.outcome {
+                    return Err(invalid(format!(
+                        "cannot load {file}, because {reason}; extract the latest export and load it"
+                    )));
+                }
+            }
             exports.retain(|export| matches!(export.outcome, Outcome::Outdated(_)));
             let outdated = exports.into_iter().flat_map(|export| export.files).collect();
             return Ok(Members { outdated, question: None });

@@ -158,6 +158,7 @@ impl Job<'_> {
             || policy.is_confirmed && policy.rule == implied;
         policy.rule = to.slice().map_or(implied, Rule::Replace);
         policy.is_forced = options.reload;
+        policy.is_arranged = options.keep_order || to.replaced_file.is_some();
         policy
     }
 

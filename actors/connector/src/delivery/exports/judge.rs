@@ -2,14 +2,14 @@
 
 use std::collections::{HashMap, HashSet};
 
-use lakewright_catalog::records::{Export, Question, RecordSet, Slice};
+use lakewright_catalog::records::{Disposition, Export, Question, RecordSet, Slice};
 
 use super::{COMPARED_PARTS, Part};
 use super::{covers, export_date, hash_of, is_version, listing, series_of, share_series};
 use crate::delivery::dates::Dated;
-use crate::delivery::doubts::Earlier;
+use crate::delivery::doubts::{Earlier, is_named_after};
 use crate::delivery::ledger::records;
-use crate::delivery::names::{folder_of, is_part, natural_order, stem};
+use crate::delivery::names::{folder_of, is_part, natural_order, share_pattern, stem};
 use crate::delivery::order::{Stamp, is_stamped};
 use crate::delivery::{Decided, Delivered, Incoming, Ledger, Outcome, Policy};
 
@@ -26,7 +26,7 @@ struct Judge<'a> {
     indexes: HashMap<&'a str, usize>,
 }
 
-/// Decides about the files with these indexes.
+/// Decides about the files with these indexes. `unordered` has the questions about their order.
 pub(in crate::delivery) fn judge(
     policy: &Policy,
     slice: Slice,
@@ -34,6 +34,7 @@ pub(in crate::delivery) fn judge(
     earlier: &Earlier<'_>,
     files: &[Incoming],
     indexes: Vec<usize>,
+    unordered: &HashMap<usize, Question>,
 ) -> Vec<Decided> {
     if indexes.is_empty() {
         return Vec::new();
@@ -55,6 +56,11 @@ pub(in crate::delivery) fn judge(
     }
     let exports = groups.into_iter().flat_map(|group| judge.split(group));
     let mut decided: Vec<Decided> = exports.map(|parts| judge.decide(parts)).collect();
+    for export in decided.iter_mut().filter(|of| matches!(of.outcome, Outcome::Replace(_))) {
+        if let Some(question) = export.files.iter().find_map(|at| unordered.get(at)) {
+            export.outcome = Outcome::Held(question.clone());
+        }
+    }
     judge.keep_latest(&mut decided);
     for export in decided.iter_mut().filter(|of| matches!(of.outcome, Outcome::Replace(_))) {
         if let Some(question) = judge.revival(&export.files) {
@@ -231,24 +237,32 @@ impl Judge<'_> {
         Decided { files: parts, export: Some(export), outcome }
     }
 
-    /// Returns the replaced export that a file is a backup of. Only the export has a date or number.
-    fn backed_up<'s>(
-        &self,
-        file: &Incoming,
-        new: &Export,
-        slice: &[&'s Delivered],
-    ) -> Option<&'s Delivered> {
+    /// Decides about a file that may be a backup: it has the bytes of a replaced export, and a name
+    /// from outside that export's series.
+    fn backup(&self, file: &Incoming, new: &Export, slice: &[&Delivered]) -> Option<Outcome> {
         // A file that is rewritten in place may return to an earlier state.
         let has_new_name =
             !file.path.is_empty() && slice.iter().all(|old| !old.has_path(&file.path));
         let is_whole = self.slice == Slice::Table && file.manifest.is_none();
-        if !is_whole || !has_new_name || is_stamped(&file.path) {
+        if !is_whole || !has_new_name {
             return None;
         }
-        slice.iter().copied().find(|old| {
+        let stamp = Stamp::of(&file.path);
+        let old = slice.iter().find(|old| {
             let is_equal = old.export().is_some_and(|export| export.version == new.version);
-            is_equal && old.is_replaced && is_stamped(&old.path)
-        })
+            is_equal
+                && old.is_replaced
+                && (is_stamped(&old.path) || is_named_after(&file.path, &old.path))
+                && !share_pattern(&file.path, &old.path)
+                && !stamp.is_apart_from(&Stamp::of(&old.path))
+        })?;
+        if !is_stamped(&file.path) || is_named_after(&file.path, &old.path) {
+            return Some(Outcome::Copy(old.path.clone()));
+        }
+        // Its own number may or may not mark another delivery.
+        let reason = format!("it may be a backup of {}, which a later export replaced", old.name);
+        let question = Question::about_file(file.path.clone(), reason, Disposition::Replace);
+        (!self.policy.is_arranged).then_some(Outcome::Held(question))
     }
 
     /// Returns why an export changes nothing.
@@ -280,8 +294,8 @@ impl Judge<'_> {
         if let Some((_, old)) = unchanged.or(equal.next()) {
             return Some(Outcome::Copy(old.path.clone()));
         }
-        if let Some(old) = self.backed_up(first, new, slice) {
-            return Some(Outcome::Copy(old.path.clone()));
+        if let Some(outcome) = self.backup(first, new, slice) {
+            return Some(outcome);
         }
         if self.slice == Slice::File
             && let Some(old) = self.ledger.corrected(&first.path, first.content)

@@ -62,6 +62,7 @@ pub fn policy(table: Option<&Table>, entity: &Entity, is_keyed: bool) -> Policy 
         has_version: entity.version().is_some(),
         rows: table.map_or(0, |table| table.rows),
         is_forced: false,
+        is_arranged: false,
     }
 }
 

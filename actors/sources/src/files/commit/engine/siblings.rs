@@ -32,9 +32,9 @@ const COMPARED: usize = 8;
 /// For the name of a new file, the earlier files of other shards that it may equal.
 pub(super) type Candidates = HashMap<String, Vec<FileInfo>>;
 
-/// Orders files by arrival. An original has a shorter name than a copy of the same moment.
-fn arrival(f: &FileInfo) -> (i64, usize, &str) {
-    (f.time, f.name.len(), &f.name)
+/// Orders equal files. A copy has a longer name than its original, even if it has arrived first.
+fn rank(f: &FileInfo) -> (usize, i64, &str) {
+    (f.name.len(), f.time, &f.name)
 }
 
 /// Returns the groups of files that may equal a file. Among many of one size, the digits of its name
@@ -72,7 +72,7 @@ impl Uncommitted {
 pub struct Siblings {
     /// Supplies their positions. Unset if there are none.
     pub host: Option<Arc<dyn SourceHost>>,
-    /// The files that they had yet to commit at the last listing, in order of arrival.
+    /// The files that they had yet to commit at the last listing, in order of [`rank`].
     uncommitted: Vec<FileInfo>,
     /// The files that wait, by name, each with the one that it waits for.
     pub(super) waiting: HashMap<String, (FileInfo, FileInfo)>,
@@ -99,9 +99,9 @@ impl Siblings {
     /// Keeps the files of a listing, and ends the wait for any that are committed, changed or gone.
     pub(super) fn end_listing(&mut self, listed: Uncommitted) {
         let mut files = listed.files;
-        files.sort_unstable_by(|a, b| arrival(a).cmp(&arrival(b)));
+        files.sort_unstable_by(|a, b| rank(a).cmp(&rank(b)));
         self.waiting.retain(|_, (_, original)| {
-            let found = files.binary_search_by(|f| arrival(f).cmp(&arrival(original)));
+            let found = files.binary_search_by(|f| rank(f).cmp(&rank(original)));
             found.is_ok()
         });
         self.uncommitted = files;
@@ -131,7 +131,7 @@ impl Siblings {
         for f in files {
             for group in groups(f) {
                 for other in members.get(&group).into_iter().flatten().copied() {
-                    if arrival(other) < arrival(f) && !are_apart(&other.name, &f.name) {
+                    if rank(other) < rank(f) && !are_apart(&other.name, &f.name) {
                         candidates.entry(f.name.clone()).or_default().push(other.clone());
                     }
                 }

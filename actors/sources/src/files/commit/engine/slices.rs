@@ -277,7 +277,10 @@ impl Engine {
         let has_later = matches!(rule, Rule::Replace(Slice::Column(_) | Slice::Table))
             && self.intake.ledger.files().next().is_some();
         let is_forced = self.slices.rereads && !has_later;
-        let policy = Policy { rule, is_confirmed: true, is_forced, ..self.intake.policy };
+        // The load of a URL cannot hold an export.
+        let is_arranged = self.intake.policy.is_forced;
+        let policy =
+            Policy { rule, is_confirmed: true, is_forced, is_arranged, ..self.intake.policy };
         // An earlier release has read these without leaving bookmarks.
         let exports = self.intake.ledger.all().iter().filter_map(|old| old.file.export.as_ref());
         let read_listings: HashSet<u64> = exports.map(|export| export.listing).collect();
