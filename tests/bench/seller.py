@@ -47,6 +47,15 @@ class Cost:
     written: int
 
 
+def unanswered(page: str) -> list[str]:
+    """Returns each sign of a missing answer, with the title of its block if it has one."""
+    faults = []
+    for title, block in blocks(page).items():
+        faults += [f"{title}: {text}" for text in re.findall(UNANSWERED, block)]
+        page = page.replace(block, "", 1)
+    return faults + re.findall(UNANSWERED, page)
+
+
 class Seller:
     def __init__(self, node: lake.Node, today: date) -> None:
         self.node, self.today = node, today
@@ -150,8 +159,10 @@ class Seller:
         write_records(self.node.source / "offers", offers)
         self.connect("offers", stream="marketplace_offer")
 
-    def time_reports(self, feeds: Feeds, customers: int) -> dict[str, float]:
-        """Returns the median seconds for a viewer's Home and for each report of their menu.
+    def time_reports(self, feeds: Feeds, customers: int, faults: list[str]) -> float:
+        """Returns the median seconds for the slowest of a viewer's Home and menu of reports.
+
+        Adds the blocks without an answer to `faults`.
 
         A page is sent once all of its blocks are drawn. A viewer's first load also traces the
         columns of the marts, which the node then keeps.
@@ -162,20 +173,19 @@ class Seller:
         self.wait("an idle node", lambda: self.is_idle() and self.is_current())
         menu = re.findall(r'class="report" href="(.*?)"', web.get("/help").text)
         check("the first report", menu[:1], ["/reports/revenue"])
-        seconds, rows, faults = {}, [], []
+        seconds, rows = {}, []
         for path in [*menu, "/"]:
             times, cpu = [], self.cpu()
             for _ in range(LOADS):
                 begun, reply = time.monotonic(), web.get(path)
                 times.append(time.monotonic() - begun)
                 check(path, reply.status, 200)
-            faults += [(path, text) for text in re.findall(UNANSWERED, reply.text)]
+            faults += [f"{path}: {fault}" for fault in unanswered(reply.text)]
             seconds[path], cpu = statistics.median(times[1:]), (self.cpu() - cpu) / LOADS
             figures = [f"{figure:.2f}" for figure in (times[0], seconds[path], cpu)]
             rows.append([path, str(len(blocks(reply.text))), *figures])
         table(["page", "blocks", "first load", "later loads", "CPU seconds"], rows)
-        check("the blocks without an answer", faults, [])
-        return seconds
+        return max(seconds.values())
 
     def one_agreement(self, customer: int) -> Cost:
         before = self.figure("revenue.mrr", self.today)
@@ -208,7 +218,16 @@ class Seller:
         return self.measure(start_again, self.is_current)
 
 
-def steps(work: Path, args: argparse.Namespace, years: int) -> dict[str, Cost]:
+def print_costs(costs: dict[str, Cost]) -> None:
+    rows = [
+        [step, f"{c.seconds:.1f}", f"{c.cpu:.2f}", f"{c.cpu / costs[FIRST].cpu:.2f}"]
+        + [f"{c.scanned:,}", f"{c.written / 2**20:.2f}"]
+        for step, c in costs.items()
+    ]
+    table(["", "seconds", "CPU seconds", "share", "rows scanned", "MiB written"], rows)
+
+
+def steps(work: Path, args: argparse.Namespace, years: int, faults: list[str]) -> dict[str, Cost]:
     # The node starts at noon, so that midnight passes only in the last step.
     ahead = lake.until_noon()
     today = datetime.fromtimestamp(time.time() + ahead, UTC).date()
@@ -223,7 +242,7 @@ def steps(work: Path, args: argparse.Namespace, years: int) -> dict[str, Cost]:
         }
         seller.check_totals(feeds)
         if args.reports:
-            return {REPORT: Cost(max(seller.time_reports(feeds, args.customers).values()), 0, 0, 0)}
+            return {REPORT: Cost(seller.time_reports(feeds, args.customers, faults), 0, 0, 0)}
         signed = [seller.one_agreement(customer + 1) for customer in range(args.agreements)]
         typical = statistics.median_high(cost.seconds for cost in signed)
         costs[AGREEMENT] = next(cost for cost in signed if cost.seconds == typical)
@@ -233,14 +252,8 @@ def steps(work: Path, args: argparse.Namespace, years: int) -> dict[str, Cost]:
         costs[RESTART] = seller.restart(ahead)
         costs[NEXT_DAY] = seller.restart(ahead + 86_400)
         seller.check_totals(feeds)
-        costs[REPORT] = Cost(max(seller.time_reports(feeds, args.customers).values()), 0, 0, 0)
-    rows = [
-        [step, f"{c.seconds:.1f}", f"{c.cpu:.2f}", f"{c.cpu / costs[FIRST].cpu:.2f}"]
-        + [f"{c.scanned:,}", f"{c.written / 2**20:.2f}"]
-        for step, c in costs.items()
-        if step != REPORT
-    ]
-    table(["", "seconds", "CPU seconds", "share", "rows scanned", "MiB written"], rows)
+        print_costs(costs)
+        costs[REPORT] = Cost(seller.time_reports(feeds, args.customers, faults), 0, 0, 0)
     return costs
 
 
@@ -265,16 +278,19 @@ def main() -> None:
     parser.add_argument("--reports", action="store_true", help="only load the reports")
     parser.add_argument("--binary", type=Path, default=BINARY)
     args = parser.parse_args()
+    faults: list[str] = []
     with tempfile.TemporaryDirectory(prefix="bench-seller-") as work:
-        costs = steps(Path(work), args, args.years)
+        costs = steps(Path(work), args, args.years, faults)
         limits = [at_most("seconds for the slowest report", costs[REPORT].seconds, 1)]
         limits += [] if args.reports else targets(costs)
         if not (args.once or args.reports):
-            longer = steps(Path(work), args, 4 * args.years)
+            longer = steps(Path(work), args, 4 * args.years, faults)
             for step in AGREEMENT, DAY:
                 growth = longer[step].cpu / costs[step].cpu
                 limits.append(at_most(f"CPU of {step}, with four times the history", growth, 1.5))
-    hold_to(limits)
+    for fault in faults:
+        say(f"no answer in {fault}")
+    hold_to([*limits, ("blocks without an answer", str(len(faults)), "0", not faults)])
 
 
 if __name__ == "__main__":
