@@ -1,5 +1,5 @@
 """Flight SQL of Lakewright and of Sail's server on the same Parquet data, driven alike by the ADBC driver and by pyarrow."""
-import concurrent.futures, json, os, pathlib, shutil, socket, statistics, subprocess, sys, time
+import concurrent.futures, json, shutil, socket, statistics, subprocess, sys, time
 
 import adbc_driver_flightsql.dbapi as dbapi
 import pyarrow.compute as pc
