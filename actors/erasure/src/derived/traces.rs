@@ -4,10 +4,11 @@
 //! proves nothing. [`super::values`] weighs it by the lineage of its column.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use arrow::array::{BooleanArray, RecordBatch};
 use arrow::compute::filter_record_batch;
-use futures::TryStreamExt as _;
+use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_actors::pipeline::subject::{ErasureKey, Subject, cells, fields, holds_values};
 use lakewright_actors::services::Services;
 use lakewright_actors::services::erased::pinned_packs;
@@ -24,7 +25,7 @@ use lakewright_storage::table::stored_schema::decode_schema;
 use super::days::days;
 use super::tables::input_name;
 use crate::journal::Findings;
-use crate::rewrite::Found;
+use crate::rewrite::{Found, concurrently};
 
 /// Maximum values per request.
 const MAX_TRACES: usize = 100_000;
@@ -108,7 +109,7 @@ pub async fn find(
     services: &Services,
     tenant: TenantId,
     key: &ErasureKey,
-    subject: &Subject,
+    subject: &Arc<Subject>,
     row_matches: &Found,
     findings: &mut Findings,
 ) -> Result<()> {
@@ -244,7 +245,7 @@ struct Batch<'a> {
 async fn scan(
     services: &Services,
     table: &Table,
-    subject: &Subject,
+    subject: &Arc<Subject>,
     visit: &mut (dyn FnMut(&Batch<'_>) -> Result<()> + Send),
 ) -> Result<()> {
     let base = stored_table(table.layer, &table.name);
@@ -261,11 +262,15 @@ async fn scan(
         snapshot.with_folded(services.store.inner().as_ref(), &services.manifests).await?.files
     {
         let reader = FileReader::open(&services.store, &stored.file.path, stored.file.size).await?;
-        let mut batches = reader.stream(None)?;
-        while let Some(batch) = batches.try_next().await? {
-            let batch = project(&rename(&batch, &schema)?, |name| name != "tenant_id")?;
-            let is_own = subject.rows(base, &project(&batch, |name| !looked_up.contains(name))?)?;
+        let mut matched = concurrently(reader.stream(None)?.map(|batch| {
+            let batch = project(&rename(&batch?, &schema)?, |name| name != "tenant_id")?;
+            let subject_columns = project(&batch, |name| !looked_up.contains(name))?;
             let rows = project(&batch, |name| holds_values(name))?;
+            let subject = Arc::clone(subject);
+            let base = base.to_owned();
+            Ok(move || Ok((rows, subject.rows(&base, &subject_columns)?)))
+        }));
+        while let Some((rows, is_own)) = matched.try_next().await? {
             visit(&Batch { rows, is_own, looked_up: &looked_up })?;
             tokio::task::yield_now().await;
         }

@@ -16,7 +16,7 @@ use lakewright_storage::paths;
 
 use crate::detector::Detector;
 use crate::journal;
-use crate::rewrite::{CHUNK_BYTES, blocking};
+use crate::rewrite::{CHUNK_BYTES, blocking, concurrently};
 
 /// The maximum number of reported objects.
 const MAX_HITS: usize = 100;
@@ -106,10 +106,13 @@ async fn spells_keys(store: &Store, path: &str, size: u64) -> bool {
 }
 
 async fn parquet(store: &Store, detector: &Arc<Detector>, path: &str, size: u64) -> Result<bool> {
-    let mut batches = FileReader::open(store, path, size).await?.stream(None)?;
-    while let Some(batch) = batches.try_next().await? {
+    let batches = FileReader::open(store, path, size).await?.stream(None)?;
+    let mut hits = concurrently(batches.map_ok(|batch| {
         let detector = Arc::clone(detector);
-        if blocking(move || detector.rows(&batch)).await? {
+        move || detector.rows(&batch)
+    }));
+    while let Some(is_hit) = hits.try_next().await? {
+        if is_hit {
             return Ok(true);
         }
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use arrow::array::{RecordBatch, StringArray};
-use futures::TryStreamExt as _;
+use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_actors::pipeline::bronze::ERASED;
 use lakewright_actors::pipeline::subject::{FormerColumn, Role};
 use lakewright_actors::pipeline::{Pipeline, PipelineOutput, pack_cache};
@@ -22,7 +22,7 @@ use lakewright_storage::silver::conform;
 use lakewright_storage::table::schemas;
 use roaring::RoaringTreemap;
 
-use super::files::{self, Replacement, blocking, column, unavailable};
+use super::files::{self, Replacement, column, concurrently, unavailable};
 use super::search::{Search, addresses};
 use super::target::Target;
 
@@ -114,23 +114,24 @@ async fn scan(
     targets: &[Target],
 ) -> Result<Records> {
     let mut records = Records::default();
-    let mut batches = files::open(&search.services.store, &entry.file).await?.stream(None)?;
-    while let Some(batch) = batches.try_next().await? {
-        let batch = conform(&batch, &schemas::bronze())?;
+    let subject = Arc::clone(&search.subject);
+    let batches = files::open(&search.services.store, &entry.file).await?.stream(None)?;
+    let mut matched = concurrently(batches.map(|batch| {
+        let rows = conform(&batch?, &schemas::bronze())?;
         let pipeline = Arc::clone(pipeline);
-        let subject = Arc::clone(&search.subject);
-        let rows = batch.clone();
+        let subject = Arc::clone(&subject);
         let former = former.to_vec();
-        let matched = blocking(move || {
+        Ok(move || {
             let (mut hits, output) = pipeline.matches(&subject, &rows)?;
             subject.mark_former(&former, &rows, &mut hits)?;
             let references = pipeline.references(&subject, &output, &hits)?;
             let marked = Vec::from_iter(references.iter().map(Option::is_some));
             let is_required =
                 marked.contains(&true) && !pipeline.can_clear(&subject, &output, &marked)?;
-            Ok((hits, references, is_required, output))
-        });
-        let (hits, references, is_required, output) = matched.await?;
+            Ok((rows, hits, references, is_required, output))
+        })
+    }));
+    while let Some((batch, hits, references, is_required, output)) = matched.try_next().await? {
         records.is_required |= is_required;
         let operations = column::<StringArray>(&batch, "_operation")?;
         let formats = column::<StringArray>(&batch, "_payload_format")?;

@@ -1,7 +1,11 @@
 //! Lists, copies and replaces the files of a table.
 
+use std::sync::LazyLock;
+
 use arrow::array::{Array, RecordBatch};
 use arrow::datatypes::SchemaRef;
+use futures::stream::BoxStream;
+use futures::{Stream, StreamExt as _, TryStreamExt as _};
 use lakewright_actors::error::WorkError;
 use lakewright_actors::services::Services;
 use lakewright_catalog::Read as _;
@@ -20,6 +24,8 @@ use sha2::{Digest as _, Sha256};
 
 /// Bytes of an object that are read at a time.
 pub(crate) const CHUNK_BYTES: u64 = 8 << 20;
+/// The batches that a scan searches at a time, if the node has as many cores.
+const MAX_BATCHES: usize = 4;
 
 /// Returns the live files of an append-only table in row order, including folded ones.
 pub(super) async fn live(services: &Services, table: TableId) -> Result<Vec<FileEntry>> {
@@ -158,6 +164,20 @@ pub(crate) async fn blocking<T: Send + 'static>(
 ) -> Result<T> {
     let joined = tokio::task::spawn_blocking(work).await;
     joined.map_err(|e| Error::new(ErrorCode::Internal, format!("a scan task failed: {e}")))?
+}
+
+/// Runs the CPU-bound work of several batches at a time, and returns the results in order.
+pub(crate) fn concurrently<'a, T, W>(
+    jobs: impl Stream<Item = Result<W>> + Send + 'a,
+) -> BoxStream<'a, Result<T>>
+where
+    T: Send + 'static,
+    W: FnOnce() -> Result<T> + Send + 'static,
+{
+    static BATCHES: LazyLock<usize> = LazyLock::new(|| {
+        std::thread::available_parallelism().map_or(1, usize::from).min(MAX_BATCHES)
+    });
+    jobs.map_ok(blocking).try_buffered(*BATCHES).boxed()
 }
 
 pub(super) fn unavailable(e: WorkError) -> StorageError {

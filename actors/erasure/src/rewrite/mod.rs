@@ -27,7 +27,7 @@ use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::error::Result;
 
 pub use self::bucket::{BucketRewrite, paused};
-pub(crate) use self::files::{CHUNK_BYTES, blocking, deleted, describe};
+pub(crate) use self::files::{CHUNK_BYTES, blocking, concurrently, deleted, describe};
 pub use self::files::{unfold, unfold_entry};
 use self::search::Search;
 pub(crate) use self::search::key_of;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use arrow::array::{BooleanArray, Int64Array, RecordBatch, StringArray};
 use arrow::compute::filter_record_batch;
-use futures::TryStreamExt as _;
+use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_actors::pipeline::subject::{Role, Subject, cells};
 use lakewright_catalog::records::Table;
 use lakewright_proto::ShardId;
@@ -18,7 +18,7 @@ use lakewright_storage::table::{DataFile, DeletionVectorRef};
 use roaring::RoaringTreemap;
 
 use super::closed_rows;
-use super::files::{self, blocking, column};
+use super::files::{self, blocking, column, concurrently};
 use super::search::{Address, Addresses, Search, addresses, key_of, project};
 use super::target::Target;
 
@@ -83,18 +83,21 @@ pub(super) async fn entity_file(
         && !dead.is_empty();
     let mut first = 0;
     let mut seen = Addresses::default();
-    let mut batches = files::open(&search.services.store, file).await?.stream(None)?;
-    while let Some(batch) = batches.try_next().await? {
-        let batch = rename(&batch, &schema)?;
-        let subject = Arc::clone(&search.subject);
+    let subject = Arc::clone(&search.subject);
+    let batches = files::open(&search.services.store, file).await?.stream(None)?;
+    let mut matched = concurrently(batches.map(|batch| {
+        let batch = rename(&batch?, &schema)?;
+        let subject = Arc::clone(&subject);
         let name = target.table.name.clone();
         let subject_columns = project(&batch, |column| target.is_own(column))?;
         let all = project(&batch, |column| column != "_source_key")?;
-        let columns = all.schema();
-        let matched = blocking(move || {
-            Ok((subject.rows(&name, &subject_columns)?, subject.references(&name, &all)?))
-        });
-        let (mut hits, references) = matched.await?;
+        Ok(move || {
+            let hits = subject.rows(&name, &subject_columns)?;
+            let references = subject.references(&name, &all)?;
+            Ok((batch, all.schema(), hits, references))
+        })
+    }));
+    while let Some((batch, columns, mut hits, references)) = matched.try_next().await? {
         let parents =
             target.parent.as_deref().map(|of| Parents::of(search, of, &batch)).transpose()?;
         for (row, address) in addresses(&batch, "_address")?.into_iter().enumerate() {

@@ -73,9 +73,10 @@ pub fn compose(text: &str) -> String {
 pub(super) fn normalize(text: &str) -> Cow<'_, str> {
     let mut text = Cow::Borrowed(text);
     for _ in 0..MAX_LAYERS {
-        if memchr::memchr3(b'%', b'&', b'\\', text.as_bytes()).is_some() {
-            text = unescape(&text, '%').into();
+        if memchr::memchr3(b'%', b'&', b'\\', text.as_bytes()).is_none() {
+            break;
         }
+        text = unescape(&text, '%').into();
     }
     if !text.is_ascii() {
         text = compose(&text).into();

@@ -1,6 +1,6 @@
 //! Matches hashed identifiers against texts and rows.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use arrow::compute::cast;
@@ -47,7 +47,9 @@ pub(super) fn stored(rows: &RecordBatch, prefix: &str) -> Result<Vec<Place>, Arr
 #[derive(Clone)]
 pub struct Subject {
     key: ErasureKey,
-    shapes: HashMap<u16, BTreeSet<TermShape>>,
+    shapes: BTreeMap<u16, BTreeSet<TermShape>>,
+    /// The lengths of the terms in bytes, which rule out most values before they are hashed.
+    lengths: BTreeSet<usize>,
     terms: HashMap<[u8; 32], Vec<SubjectTerm>>,
     /// The scopes of the terms, and whether those keep references.
     scopes: BTreeSet<(TermScope, bool)>,
@@ -70,7 +72,8 @@ impl Subject {
     ) -> Self {
         let mut subject = Self {
             key: key.clone(),
-            shapes: HashMap::new(),
+            shapes: BTreeMap::new(),
+            lengths: terms.iter().map(|term| term.shape.length).collect(),
             terms: HashMap::new(),
             scopes: terms.iter().map(|term| (term.scope.clone(), term.keeps_references)).collect(),
             has_mentions: terms.iter().any(|term| term.scope == TermScope::Mention),
@@ -324,6 +327,13 @@ impl Subject {
 
     fn literal(&self, text: &str, in_words: bool, visit: &mut dyn FnMut(&SubjectTerm, Fit)) {
         let text = text.trim();
+        let can_fit = match in_words {
+            true => self.lengths.first().is_some_and(|shortest| *shortest <= text.len()),
+            false => self.lengths.contains(&text.len()),
+        };
+        if !can_fit {
+            return;
+        }
         let folded = fold(text);
         let (count, least) = if in_words { (usize::MAX, Fit::Words) } else { (1, Fit::Whole) };
         for (at, word) in words(&folded).take(count) {
