@@ -41,6 +41,7 @@ ACCESS = f"""GRANT USAGE ON SCHEMA silver TO "{VIEWER}"; GRANT SELECT ON sales T
     CREATE POLICY visible ON sales TO "{VIEWER}" USING (true)"""
 # A workbook has this fraction of the rows, because Python writes one slowly.
 WORKBOOK_DIVISOR = 10
+BATCH_ROWS = 65_536
 
 
 class Lab:
@@ -113,7 +114,8 @@ class Lab:
         self.oracle.execute(self.fill(INPUT))
         for suffix in ("csv", "parquet", "jsonl"):
             self.write(f"input.{suffix}", "FROM input")
-        self.arrow = self.oracle.execute("FROM input").to_arrow_table()
+        # By default, the ADBC driver refuses to send a batch of over 16 MiB.
+        self.arrow = self.oracle.execute("FROM input").to_arrow_table(BATCH_ROWS)
         workbook = openpyxl.Workbook(write_only=True)
         sheet = workbook.create_sheet()
         sheet.append(self.arrow.column_names)
