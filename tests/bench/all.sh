@@ -50,7 +50,6 @@ run tpch make bench-sql BENCH_ARGS="--suite tpch"
 run weblog make bench-sql BENCH_ARGS="--suite weblog"
 run dashboard make bench-dashboard
 run seller make bench-seller
-run seller-12-years make bench-seller BENCH_ARGS="--years 12 --once"
 run search-quality search_quality
 run barrier make bench-cluster BENCH_ARGS=barrier
 run first-answer make bench-load
