@@ -79,6 +79,19 @@ def test_every_reader_sees_all_of_a_load_or_nothing(server: Server, tmp_path: Pa
     wait_until("the mart follows", lambda: server.sql("SELECT n FROM built") == [(FILES,)])
 
 
+def test_a_snapshot_from_during_a_load_keeps_its_columns(server: Server, tmp_path: Path) -> None:
+    loader = Loader(server, tmp_path)
+    loader.load("0.csv", "id,n / a,0", "--name", "dial", "--key", "id")
+    with ThreadPoolExecutor() as pool, psycopg.connect(**server.postgres()) as reader:
+        reader.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
+        load = pool.submit(server.cli, "load", *updates(loader), "--name", "dial")
+        runs = "SELECT count(*) > 1 FROM system.runs WHERE entity = 'dial'"
+        wait_until("the load has widened the table", lambda: server.sql(runs) == [(True,)])
+        during = reader.execute("SELECT * FROM dial").fetchall()
+        load.result()
+        assert reader.execute("SELECT * FROM dial").fetchall() == during
+
+
 def test_a_killed_load_is_never_seen_and_leaves_no_changes(server: Server, tmp_path: Path) -> None:
     loader = Loader(server, tmp_path)
     nested = ["--name", "carts", "--key", "id", "--nested", "tables"]

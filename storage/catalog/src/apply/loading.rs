@@ -171,7 +171,7 @@ fn update(tx: &mut Tx<'_>, table: Table, loading: &LoadingTable) -> Done {
     if table.version < loading.from && loading.columns.is_none() {
         return Ok(());
     }
-    let span = LoadSpan { until: tx.version, ended_at: tx.now };
+    let span = LoadSpan { until: tx.version, ended_at: tx.now, columns: loading.columns.clone() };
     tx.put::<LoadSpans>(&(table.id, loading.from), &span)?;
     // Whatever follows the version of a table notices the change by these new versions.
     let has_changed =

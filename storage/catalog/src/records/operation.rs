@@ -282,6 +282,9 @@ pub struct LoadSpan {
     pub until: u64,
     /// Its time in microseconds since 1970.
     pub ended_at: i64,
+    /// The columns of the period, if a load pinned another pack version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub columns: Option<EarlierColumns>,
 }
 
 /// A run that belongs to a load.

@@ -29,7 +29,7 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
         columns: None,
         quality: None,
     };
-    let span = LoadSpan { until: 12, ended_at: 4 };
+    let span = LoadSpan { until: 12, ended_at: 4, columns: None };
     [vec![space::<LoadingTables>(&loading), space::<LoadSpans>(&span)], samples_of_rules()].concat()
 }
 

@@ -131,8 +131,9 @@ impl Scope {
             return Ok(None);
         }
         let stored = stored.filter(|table| !self.is_renamed(table));
-        let committed =
-            stored.map(|table| self.catalog.view().committed_table(table)).transpose()?;
+        let committed = stored
+            .map(|table| self.catalog.view().committed_table_at(table, self.version))
+            .transpose()?;
         let staged = committed.as_ref().and_then(|table| self.overlay.staged(table));
         let visible = staged.map(|staged| staged.table.clone()).or(committed);
         Ok(visible.map(|table| Table { name: name.to_owned(), ..table }))

@@ -77,10 +77,10 @@ impl View<'_> {
 
     /// Returns a table as queries see it at a version.
     pub fn daily_snapshot(&self, table: &Table, version: u64) -> Result<TableSnapshot> {
-        let version = self.readable_version(table, version)?;
-        let mut snapshot = self.table_snapshot(table, Some(version))?;
+        let readable = self.readable_version(table, version)?;
+        let mut snapshot = self.table_snapshot(table, Some(readable))?;
         if table.layer != Layer::Gold {
-            snapshot.table = self.committed_table(snapshot.table)?;
+            snapshot.table = self.committed_table_at(snapshot.table, version)?;
             return Ok(snapshot);
         }
         // The days that have the files of each day. The first of them may have expired.

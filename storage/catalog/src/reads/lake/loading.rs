@@ -5,7 +5,7 @@ use lakewright_storage::error::Result;
 use lakewright_storage::table::BucketState;
 
 use crate::keyspace::{Buckets, LoadSpans, LoadingTables};
-use crate::records::{LoadingTable, Table};
+use crate::records::{EarlierColumns, LoadSpan, LoadingTable, Table};
 use crate::state::view::{Read as _, View};
 
 impl View<'_> {
@@ -42,14 +42,17 @@ impl View<'_> {
             let has_changed = base.version >= loading.from;
             return Ok(if has_changed { loading.last_visible() } else { version });
         }
+        Ok(self.ended_span(&base, version)?.map_or(version, |(from, _)| from - 1))
+    }
+
+    /// Returns the span that includes a version and has ended, with its first version.
+    fn ended_span(&self, base: &Table, version: u64) -> Result<Option<(u64, LoadSpan)>> {
         // The end of a span gives the table a new version.
         if version >= base.version {
-            return Ok(version);
+            return Ok(None);
         }
-        Ok(match self.previous::<LoadSpans>(&base.id, &(base.id, version))? {
-            Some(((_, from), span)) if version < span.until => from - 1,
-            _ => version,
-        })
+        let last = self.previous::<LoadSpans>(&base.id, &(base.id, version))?;
+        Ok(last.filter(|(_, span)| version < span.until).map(|((_, from), span)| (from, span)))
     }
 
     /// Like [`Self::committed_version`], but fails if the files of that version may be deleted.
@@ -100,11 +103,24 @@ impl View<'_> {
             table.rows = if is_base { loading.rows } else { loading.change_rows };
             table.updated_at = loading.updated_at;
         }
-        // The columns of a pack version that was pinned meanwhile do not wait for the load.
-        if let Some(earlier) = loading.columns.filter(|of| table.pack.as_ref() == Some(&of.pinned))
-        {
-            table.schema_ipc = if is_base { earlier.rows } else { earlier.changes };
-        }
-        Ok(table)
+        Ok(with_columns(table, loading.columns))
     }
+
+    /// Like [`Self::committed_table`], for a query at a version. A load that was open at that
+    /// version may have committed since, and the query sees neither its rows nor its columns.
+    pub fn committed_table_at(&self, table: Table, version: u64) -> Result<Table> {
+        let base = self.loaded_table(&table)?;
+        let span = base.map(|base| self.ended_span(&base, version)).transpose()?.flatten();
+        let columns = span.and_then(|(_, span)| span.columns);
+        Ok(with_columns(self.committed_table(table)?, columns))
+    }
+}
+
+/// Gives a Silver table or its change table the columns that it had before a load.
+fn with_columns(mut table: Table, columns: Option<EarlierColumns>) -> Table {
+    // The columns of a pack version that was pinned meanwhile do not wait for the load.
+    if let Some(earlier) = columns.filter(|of| table.pack.as_ref() == Some(&of.pinned)) {
+        table.schema_ipc = if table.buckets > 0 { earlier.rows } else { earlier.changes };
+    }
+    table
 }

@@ -114,7 +114,7 @@ impl PastTables {
         let view = scope.catalog.view();
         let Some(table) = view.table_by_name(scope.tenant, layer, name)? else { return Ok(None) };
         // Its history is that of the stored record.
-        let schema_ipc = view.committed_table(table.clone())?.schema_ipc;
+        let schema_ipc = view.committed_table_at(table.clone(), scope.version)?.schema_ipc;
         Ok(Some(Table { schema_ipc, ..table }))
     }
 
@@ -135,7 +135,7 @@ impl PastTables {
         };
         let last = version_at(self.at)?;
         let first = self.since.map(version_at).transpose()?.map_or(0, |version| version + 1);
-        let changes = scope.catalog.view().committed_table(changes)?;
+        let changes = scope.catalog.view().committed_table_at(changes, scope.version)?;
         let changes = Appended::open(scope, changes).await?;
         let rows = match table.changes {
             Some(_) => silver::rows_at(scope, table, &changes, last).await,
