@@ -42,6 +42,22 @@ MERGE INTO t AS d USING silver.orders o ON o.customer_id = d.id WHEN MATCHED THE
 MERGE INTO t USING silver.orders ON (FALSE) WHEN NOT MATCHED THEN INSERT (id) VALUES (id + 100)
 MERGE INTO t AS d USING silver.orders s ON d.id > 1 AND (s.id = d.id OR s.id IS NULL AND d.id IS NULL) WHEN MATCHED THEN UPDATE SET status = s.status WHEN NOT MATCHED THEN INSERT (id, status) VALUES (id, status)
 
+-- merges of few rows into many
+CREATE TABLE t AS SELECT n AS id, n / 2 AS parent, md5(n::text) AS code, 0 AS hits FROM generate_series(1, 70000) n
+CREATE TABLE u (id bigint, code char(34)); INSERT INTO u VALUES (5, md5('6')), (NULL, NULL), (70001, 'new')
+MERGE INTO t USING u ON t.id = u.id WHEN MATCHED THEN UPDATE SET hits = 1 WHEN NOT MATCHED THEN INSERT (id) VALUES (u.id)
+MERGE INTO t USING u ON t.code = u.code WHEN MATCHED THEN UPDATE SET hits = 2
+MERGE INTO t USING u ON t.id = u.id OR t.id = u.id + 100 WHEN MATCHED THEN UPDATE SET hits = 3
+MERGE INTO t USING (VALUES (8.0), (9.5)) v (id) ON t.id = v.id WHEN MATCHED THEN DELETE
+MERGE INTO t AS d USING (VALUES (10)) v (id) ON d.id = v.id WHEN MATCHED THEN UPDATE SET hits = (SELECT count(*) FROM t)
+MERGE INTO t USING (VALUES (11, 5), (12, 7)) v (id, parent) ON t.id = v.id AND v.parent = t.parent WHEN MATCHED THEN DELETE WHEN NOT MATCHED THEN INSERT (id) VALUES (-v.id)
+MERGE INTO t USING (SELECT id + 1 AS id FROM t WHERE id = 20) s ON t.id = s.id WHEN MATCHED THEN DELETE
+MERGE INTO t USING (SELECT n FROM generate_series(69000, 70100) n) s ON t.id = s.n WHEN MATCHED THEN DELETE WHEN NOT MATCHED THEN INSERT (id) VALUES (n)
+MERGE INTO t USING (VALUES (30, 'D')) s (id, _op) ON t.id = s.id WHEN MATCHED AND _op = 'D' THEN DELETE
+DELETE FROM t WHERE id > 900
+MERGE INTO t USING t AS s ON t.parent = s.id WHEN MATCHED THEN UPDATE SET hits = s.id WHEN NOT MATCHED THEN INSERT (id) VALUES (1000 + s.id)
+CREATE TEMP TABLE w AS SELECT * FROM t WHERE id BETWEEN 1 AND 900; MERGE INTO w USING w AS s ON w.parent = s.id WHEN NOT MATCHED THEN INSERT (id) VALUES (-s.id)
+
 -- columns
 CREATE TABLE t (id serial PRIMARY KEY, a varchar(3), b int CHECK (b > 0))
 INSERT INTO t (a, b) VALUES ('abc', 1), ('d', 2)

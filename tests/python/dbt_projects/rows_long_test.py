@@ -17,6 +17,7 @@ def test_a_change_by_key_reads_little_of_the_table(ours: Tenant) -> None:
             FROM generate_series(1, 400000) n""",
         "ALTER TABLE t ADD PRIMARY KEY (id), ADD UNIQUE (code)",
         "CREATE TABLE child (code text REFERENCES t (code)); INSERT INTO child VALUES (md5('1'))",
+        "CREATE TABLE staged AS SELECT md5(n::text) AS code FROM generate_series(7000, 7001) n",
     )
     [(place,)] = ours.sql("SELECT ctid FROM t WHERE id = 77")
 
@@ -45,6 +46,9 @@ def test_a_change_by_key_reads_little_of_the_table(ours: Tenant) -> None:
         "INSERT INTO t VALUES (0, 'new')": 1,
         "INSERT INTO t VALUES (123456, 'x') ON CONFLICT (id) DO UPDATE SET hits = 3": 1,
         "INSERT INTO t VALUES (-1, md5('4000')), (4001, 'y'), (-2, 'z') ON CONFLICT DO NOTHING": 1,
+        """MERGE INTO t USING (VALUES (6000), (-4)) v (id) ON t.id = v.id
+            WHEN MATCHED THEN UPDATE SET hits = 4 WHEN NOT MATCHED THEN INSERT VALUES (id, 'm')""": 2,
+        "MERGE INTO t USING staged s ON (s.code = t.code AND id > 7000) WHEN MATCHED THEN DELETE": 1,
     }.items():
         read = bytes_read(sql, rows)
         print(sql, read, scan)
@@ -52,7 +56,7 @@ def test_a_change_by_key_reads_little_of_the_table(ours: Tenant) -> None:
     for values in ("(250000, 'other')", "(-3, md5('250000'))"):
         assert ours.error(f"INSERT INTO t VALUES {values}").startswith("23505")
     changed = ours.sql("SELECT id, hits FROM t WHERE hits > 0 ORDER BY 1")
-    assert changed == [(5, 1), (77, 2), (123456, 3), (200000, 1)]
+    assert changed == [(5, 1), (77, 2), (6000, 4), (123456, 3), (200000, 1)]
 
 
 def test_a_large_result_is_refused_but_can_be_stored(ours: Tenant) -> None:

@@ -126,6 +126,8 @@ pub(crate) struct MergeSource {
     /// Its quoted alias or name, unless it is a join.
     pub alias: Option<String>,
     pub is_query: bool,
+    /// Whether the condition or a clause has a subquery, which may read any row of the table.
+    pub precedes_query: bool,
 }
 
 /// The rows to which a clause of `MERGE` applies.

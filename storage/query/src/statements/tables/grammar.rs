@@ -176,6 +176,13 @@ fn starts_query(token: &Token) -> bool {
     matches!(token, Token::Word(word) if [Keyword::SELECT, Keyword::WITH].contains(&word.keyword))
 }
 
+/// Returns whether the tokens that were parsed since `start` have a subquery.
+fn has_query(p: &Parser<'_>, start: usize) -> bool {
+    (start..p.index()).map(|at| &p.token_at(at).token).any(|token| {
+        starts_query(token) || matches!(token, Token::Word(word) if word.keyword == Keyword::TABLE)
+    })
+}
+
 /// Returns the list without the schema in `schema.table.column`, which the returned rows lack.
 fn returning(p: &mut Parser<'_>, sql: &Parts<'_>, table: &[String]) -> Parsed<Fragment> {
     let start = p.index();
@@ -362,8 +369,7 @@ fn on_conflict(p: &mut Parser<'_>, sql: &Parts<'_>) -> Parsed<OnConflict> {
         let effect = Effect::Update(assignments(p, sql)?);
         Clause { effect, condition: condition_after(p, sql, Keyword::WHERE)? }
     };
-    let has_query = (start..p.index()).any(|at| starts_query(&p.token_at(at).token));
-    Ok(OnConflict { key, predicate, constraint, clause, has_query })
+    Ok(OnConflict { key, predicate, constraint, clause, has_query: has_query(p, start) })
 }
 
 fn merge(p: &mut Parser<'_>, sql: &Parts<'_>) -> Parsed<Action> {
@@ -381,10 +387,11 @@ fn merge(p: &mut Parser<'_>, sql: &Parts<'_>) -> Parsed<Action> {
         TableFactor::NestedJoin { alias: None, .. } => None,
         other => name_of(other).or_else(|| Some(quote::identifier("source"))),
     };
-    let is_query = !matches!(relation, TableFactor::Table { args: None, .. });
+    let is_query = !matches!(relation, TableFactor::Table { args: None, sample: None, .. });
     let node = Node::Tables(vec![TableWithJoins { relation, joins: Vec::new() }]);
-    let source = MergeSource { table: sql.keep_as(text, p, start, node), alias, is_query };
+    let table = sql.keep_as(text, p, start, node);
     p.expect_keyword_is(Keyword::ON)?;
+    let condition_start = p.index();
     let on = expression(p, sql)?;
     let mut clauses = Vec::new();
     while clauses.is_empty() || p.peek_keyword(Keyword::WHEN) {
@@ -403,6 +410,8 @@ fn merge(p: &mut Parser<'_>, sql: &Parts<'_>) -> Parsed<Action> {
         p.expect_keyword_is(Keyword::THEN)?;
         clauses.push((rows, Clause { condition, effect: effect(p, sql, rows)? }));
     }
+    let precedes_query = has_query(p, condition_start);
+    let source = MergeSource { table, alias, is_query, precedes_query };
     Ok(Action::Merge { source, on, clauses })
 }
 

@@ -29,6 +29,7 @@ mod in_memory;
 mod indexes;
 pub(crate) mod ingest;
 mod lineage;
+mod merge;
 mod modify;
 mod output;
 mod parameters;

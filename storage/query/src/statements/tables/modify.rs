@@ -1,7 +1,5 @@
 //! Runs the statements that create a table or change its rows.
 
-use std::sync::Arc;
-
 use arrow_schema::Field;
 use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_catalog::records::Exposure;
@@ -24,7 +22,6 @@ use super::with::{self, Changed, Parts};
 use super::{lineage, returning};
 use crate::planning::client::sequences::may_read_sequences;
 use crate::planning::planner::Planner;
-use crate::planning::stability::unstable_function;
 use crate::relations::tables::SavedTable;
 use crate::relations::tables::files::in_utc;
 use crate::relations::tables::rows::Rows;
@@ -219,7 +216,7 @@ impl Execution<'_> {
         let candidates = self.candidates.take();
         let (key, before) = self.table(&change.name)?;
         let old = self.rows_of(&key, &before)?;
-        let merged = self.merge_source(change, with).boxed().await?;
+        let merged = self.merge_source(change, &key, with).boxed().await?;
         let shown = self.shown(change, with, before.with_rows(old.clone())).boxed().await?;
         let earlier = parts.changed.remove(&key);
         let mut edit = match &earlier {
@@ -265,8 +262,9 @@ impl Execution<'_> {
             }
             Action::Modify { clause, .. } => vec![steps.modify(clause)?],
             Action::Merge { source, on, clauses } => {
+                old = merged.matching(old, has_zone)?;
                 let mut text = source.table.clone();
-                if let Some((rows, alias)) = merged.zip(source.alias.as_ref()) {
+                if let Some((rows, alias)) = merged.rows.zip(source.alias.as_ref()) {
                     let name = queries::show_as(&mut edit.planner, "source", rows)?;
                     text = format!("{name} AS {alias}").into();
                 }
@@ -320,32 +318,6 @@ impl Execution<'_> {
         let query =
             |list| compose!("{} {}", with, returning::query(list, &shown, &names, !is_inner));
         Ok(Outcome { count, query: change.returning.as_ref().map(query) })
-    }
-
-    /// Computes the source of a `MERGE` if its clauses could otherwise get different rows.
-    async fn merge_source(
-        &mut self,
-        change: &TableChange,
-        with: &Fragment,
-    ) -> Result<Option<SavedTable>, Error> {
-        let Action::Merge { source, clauses, .. } = &change.action else { return Ok(None) };
-        if clauses.len() == 1 {
-            return Ok(None);
-        } else if source.alias.is_none() {
-            let rows = compose!("{} SELECT 1 FROM {}", with, &source.table).to_sql();
-            let planned = self.reader.plan_statement(&rows).await?;
-            let message = "a join in MERGE cannot call a volatile function; use a subquery";
-            return unstable_function(planned.plan()).map(|_| None).map_err(|_| invalid(message));
-        }
-        let sql = compose!("{} SELECT * FROM {}", with, &source.table);
-        let named = check::relations_in(&self.reader, sql.to_sql(), self.by.first).await?;
-        let is_view = |(key, view): (&String, &Arc<SavedRelation>)| {
-            !view.is_table() && named.contains(&format!("gold.{key}"))
-        };
-        match source.is_query || !with.is_empty() || self.views.all.iter().any(is_view) {
-            true => self.scratch(sql.printed(), true).await.map(Some),
-            false => Ok(None),
-        }
     }
 
     /// Adds the rows that an `INSERT` supplies.
