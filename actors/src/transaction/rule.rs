@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use lakewright_catalog::Read as _;
+use lakewright_catalog::command::OperationStep;
 use lakewright_catalog::records::{
     Delivery, Operation, OperationKind, Question, RecordSet, Rule, Slice, Table,
 };
 use lakewright_connector::delivery::exports::held_exports;
 use lakewright_connector::delivery::names::without_number;
-use lakewright_connector::delivery::{Delivered, Ledger, Policy};
+use lakewright_connector::delivery::{Delivered, Ledger, Policy, unordered_held};
 use lakewright_proto::{Error, RunId, Step, TenantId, boxed};
 
 use super::{Transaction, Undo, conflict, deliveries, slices};
@@ -30,6 +31,9 @@ pub async fn settle(
         let tx =
             Transaction::begin(services, principal, tenant, table, kind, String::new()).await?;
         let record = tx.state()?.0;
+        if last.is_none() {
+            Box::pin(hold_unordered(services, principal, &record)).await?;
+        }
         let Some((held_file, replaced)) = Box::pin(next_held(services, &record)).await? else {
             return tx.finish().await;
         };
@@ -45,6 +49,21 @@ pub async fn settle(
         };
         planned.apply().await?;
     }
+}
+
+/// Asks about each held file whose place in the order is unknown, which the rule does not answer.
+async fn hold_unordered(services: &Services, principal: &str, table: &Table) -> Result<(), Error> {
+    let Some(policy) = policy_of(services, table)?.filter(|policy| policy.is_confirmed) else {
+        return Ok(());
+    };
+    let ledger = whole_ledger(services, table).await?;
+    for (file, question) in unordered_held(&policy, &ledger) {
+        let held_file = delivery(services, table, file)?;
+        let question = Question { file: held_file.file.name.clone(), ..question };
+        let target = (table.tenant_id, table.name.as_str(), held_file.id());
+        services.propose_step(principal, target, OperationStep::Hold(Some(question))).await?;
+    }
+    Ok(())
 }
 
 fn union<'a>(files: impl Iterator<Item = &'a Delivered>) -> RecordSet {

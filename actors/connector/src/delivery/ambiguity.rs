@@ -1,17 +1,17 @@
-//! Finds the files whose order depends on whether their dates begin with the day or the month, as
-//! that of `05-03-2026` and `02-04-2026` does. Applying one could overwrite later rows.
+//! Finds the files that the ledger cannot order, because their dates can be read in several ways,
+//! as `05-03-2026` and `02-04-26` can. Applying one could overwrite later rows.
 //!
-//! A file's *rival* has arrived before it, and may be later by its date.
+//! A file's *rival* has arrived before it, and is later by some of the [`Readings`] of their series.
 
+use std::cell::LazyCell;
 use std::collections::{HashMap, HashSet};
 
 use lakewright_catalog::records::{Question, Rule, Slice};
 
-use super::dates::{DAY_FIRST, Dated, MONTH_FIRST, day_of};
+use super::dates::{DAY_FIRST, Dated, MONTH_FIRST};
 use super::names::file_name;
+use super::order::{Readings, Stamp};
 use super::{Delivered, Incoming, Ledger, Policy, effect};
-
-const READINGS: [usize; 2] = [MONTH_FIRST, DAY_FIRST];
 
 /// A file of a series.
 struct Member<'a> {
@@ -30,19 +30,6 @@ enum Origin<'a> {
 }
 
 impl Member<'_> {
-    fn fits(&self, reading: usize) -> bool {
-        self.date.days[reading].is_some()
-    }
-
-    /// Returns whether a reading dates it no later than its arrival, in any time zone.
-    fn is_past(&self, reading: usize) -> bool {
-        self.date.days[reading] <= Some(day_of(self.arrived) + 1)
-    }
-
-    fn is_later(&self, other: &Self, reading: usize) -> bool {
-        (self.date.days[reading], &self.date.time) > (other.date.days[reading], &other.date.time)
-    }
-
     /// Returns whether it is in effect, held or new.
     fn has_rows(&self) -> bool {
         match self.origin {
@@ -50,41 +37,37 @@ impl Member<'_> {
             Origin::New(_) => true,
         }
     }
-}
 
-/// Returns the readings that fit all files of a series, without one that alone dates some of them
-/// after their arrival.
-fn likely_readings(series: &[Member<'_>]) -> Vec<usize> {
-    let mut readings = Vec::from(READINGS);
-    readings.retain(|reading| series.iter().all(|member| member.fits(*reading)));
-    let is_past = |reading: &usize| series.iter().all(|member| member.is_past(*reading));
-    if readings.iter().any(is_past) {
-        readings.retain(is_past);
+    /// Returns the readings by which the ledger orders it.
+    fn readings(&self, ledger: &Ledger) -> Readings {
+        ledger.readings(&Stamp::of(self.path))
     }
-    readings
+
+    fn question(&self, rival: &Self, rule: Rule) -> Question {
+        let cause = match self.date.is_short || rival.date.is_short {
+            true => "because a date with a two-digit year can be read in several ways",
+            false => "depending on whether their dates begin with the day or the month",
+        };
+        let reason = format!("it may be older than {}, {cause}", file_name(rival.path));
+        Question::about_file(self.path.to_owned(), reason, effect(rule))
+    }
 }
 
 /// Returns the rivals of the new files of a series, by the places of those files in it.
-fn rivals<'s, 'a>(series: &'s [Member<'a>]) -> HashMap<usize, &'s Member<'a>> {
-    let mut rivals = HashMap::new();
+fn rivals<'s, 'a>(ledger: &Ledger, series: &'s [Member<'a>]) -> HashMap<usize, &'s Member<'a>> {
+    let dates = Vec::from_iter(series.iter().map(|member| member.date));
+    let arrivals = Vec::from_iter(series.iter().map(|member| (member.date, member.arrived)));
+    let likely = Readings::of(&dates).likely(&arrivals);
     let first_new = series.partition_point(|member| matches!(member.origin, Origin::Ledger(_)));
-    let fits_both = |member: &Member<'_>| READINGS.into_iter().all(|reading| member.fits(reading));
-    // Otherwise, the ledger orders the series.
-    if !series[..first_new].iter().all(fits_both) {
-        return rivals;
-    }
-    let likely = likely_readings(series);
+    let mut rivals = HashMap::new();
     for (place, member) in series.iter().enumerate().skip(first_new) {
+        let ordering = LazyCell::new(|| member.readings(ledger));
         let is_rival = |old: &&Member<'_>| {
             old.has_rows()
-                && likely.iter().any(|reading| old.is_later(member, *reading))
-                && !READINGS.into_iter().all(|reading| old.is_later(member, reading))
+                && likely.may_be_later(old.date, member.date)
+                && !ordering.is_later(old.date, member.date)
         };
-        if fits_both(member)
-            && let Some(rival) = series[..place].iter().rfind(is_rival)
-        {
-            rivals.insert(place, rival);
-        }
+        rivals.extend(series[..place].iter().rfind(is_rival).map(|rival| (place, rival)));
     }
     rivals
 }
@@ -103,9 +86,8 @@ pub(super) fn questions(
     if !is_ordered || policy.is_forced || policy.is_arranged {
         return questions;
     }
-    let has_day_or_month_first = |date: &&Dated| {
-        !date.is_short && READINGS.into_iter().any(|reading| date.days[reading].is_some())
-    };
+    let has_day_or_month_first =
+        |date: &&Dated| date.days[MONTH_FIRST].is_some() || date.days[DAY_FIRST].is_some();
     let mut all_series = HashMap::<&str, Vec<Member<'_>>>::new();
     let mut delivered = HashSet::new();
     for (old, stamp) in ledger.stamped() {
@@ -128,30 +110,39 @@ pub(super) fn questions(
         }
     }
     for series in all_series.values() {
-        let rivals = rivals(series);
+        let rivals = rivals(ledger, series);
         for (place, rival) in &rivals {
             let member = &series[*place];
             let Origin::New(index) = member.origin else { continue };
+            let ordering = member.readings(ledger);
             let outdates = |(other_place, other): (usize, &Member<'_>)| {
                 let is_applied = match other.origin {
                     Origin::Ledger(old) => !old.is_withdrawn,
                     Origin::New(_) => !rivals.contains_key(&other_place),
                 };
-                is_applied && READINGS.into_iter().all(|reading| other.is_later(member, reading))
+                is_applied && ordering.is_later(other.date, member.date)
             };
-            if policy.rule == Rule::Replace(Slice::Table) && series.iter().enumerate().any(outdates)
-            {
-                continue;
+            let is_outdated = policy.rule == Rule::Replace(Slice::Table)
+                && series.iter().enumerate().any(outdates);
+            if !is_outdated {
+                questions.insert(index, member.question(rival, policy.rule));
             }
-            let reason = format!(
-                "it may be older than {}, depending on whether their dates begin with the day or \
-                 the month",
-                file_name(rival.path)
-            );
-            let question =
-                Question::about_file(member.path.to_owned(), reason, effect(policy.rule));
-            questions.insert(index, question);
         }
     }
     questions
+}
+
+/// Returns the files that await the table's rule, and that have a rival under `policy`, with their
+/// questions.
+pub fn unordered_held<'a>(policy: &Policy, ledger: &'a Ledger) -> Vec<(&'a Delivered, Question)> {
+    let Some(first) = ledger.all().iter().position(Delivered::awaits_rule) else {
+        return Vec::new();
+    };
+    let (before, since) = ledger.all().split_at(first);
+    let since = Vec::from_iter(since.iter().filter(|old| !old.is_withdrawn || old.awaits_rule()));
+    let arriving = |old: &&Delivered| Incoming { path: old.path.clone(), ..Incoming::default() };
+    let files = Vec::from_iter(since.iter().map(arriving));
+    let mut questions = questions(policy, &Ledger::new(before.to_vec()), &files);
+    let held = since.into_iter().enumerate().filter(|(_, old)| old.awaits_rule());
+    held.filter_map(|(index, old)| Some((old, questions.remove(&index)?))).collect()
 }

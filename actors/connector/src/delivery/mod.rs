@@ -35,6 +35,7 @@ use lakewright_catalog::records::{
     Disposition, Export, LoadedFile, Question, RecordSet, Rule, Slice,
 };
 
+pub use self::ambiguity::unordered_held;
 pub use self::choice::{Answer, Choice};
 use self::doubts::Earlier;
 pub use self::doubts::is_named_after;

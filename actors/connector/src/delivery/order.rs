@@ -5,7 +5,7 @@
 
 use std::collections::HashMap;
 
-use super::dates::{Dated, WITHOUT_YEAR, YEAR};
+use super::dates::{Dated, WITHOUT_YEAR, YEAR, day_of};
 use super::names::{file_name, folder_of, is_part, month, natural_order, runs, stem};
 
 /// Dates without a year are compared across New Year only if they are this close.
@@ -42,20 +42,47 @@ impl Readings {
         self.0[WITHOUT_YEAR]
     }
 
-    fn is_later(&self, file: &Dated, other: &Dated) -> bool {
-        let is_later = |reading: usize| match file.days[reading].zip(other.days[reading]) {
-            Some((a, b)) if reading == WITHOUT_YEAR => {
-                (1..=NEAR).contains(&(a - b).rem_euclid(YEAR))
-            }
-            Some((a, b)) => (a, &file.time) > (b, &other.time),
-            None => false,
-        };
+    /// Keeps the readings that agree best with the arrivals of a series, which are in microseconds.
+    pub(super) fn likely(self, arrivals: &[(&Dated, i64)]) -> Self {
+        // The sender's time zone may be a day ahead.
+        let past = self.prefer(|reading| {
+            arrivals.iter().all(|(date, arrived)| date.days[reading] <= Some(day_of(*arrived) + 1))
+        });
+        // `01-12-26` that arrives in 2026 is not of 2001.
+        past.prefer(|reading| {
+            arrivals.iter().any(|(date, arrived)| {
+                date.is_short && date.days[reading] >= Some(day_of(*arrived) - YEAR)
+            })
+        })
+    }
+
+    /// Keeps the readings that pass a test, unless none does.
+    fn prefer(self, test: impl Fn(usize) -> bool) -> Self {
+        let passed = std::array::from_fn(|reading| self.0[reading] && test(reading));
+        if passed.contains(&true) { Self(passed) } else { self }
+    }
+
+    /// Returns whether some reading makes a file later than another of its series.
+    pub(super) fn may_be_later(&self, file: &Dated, other: &Dated) -> bool {
+        self.each().any(|reading| is_later_by(reading, file, other))
+    }
+
+    /// Returns whether every reading does.
+    pub(super) fn is_later(&self, file: &Dated, other: &Dated) -> bool {
         // `10-11-12` can be a time of day.
         let is_date = !file.is_short || file.days[WITHOUT_YEAR].is_some();
         is_date
             && file.series == other.series
             && self.0.contains(&true)
-            && self.each().all(is_later)
+            && self.each().all(|reading| is_later_by(reading, file, other))
+    }
+}
+
+fn is_later_by(reading: usize, file: &Dated, other: &Dated) -> bool {
+    match file.days[reading].zip(other.days[reading]) {
+        Some((a, b)) if reading == WITHOUT_YEAR => (1..=NEAR).contains(&(a - b).rem_euclid(YEAR)),
+        Some((a, b)) => (a, &file.time) > (b, &other.time),
+        None => false,
     }
 }
 

@@ -283,6 +283,13 @@ fn a_file_is_held_if_its_order_depends_on_how_dates_are_read() {
         ("a_02-04-2026.csv=a1; a_05-03-2026.csv=a2, a_13-03-2026.csv=a3", "held late"),
         ("a_05-03-2026.csv=a1; a_13-03-2026.csv=a2, a_02-04-2026.csv=a3", "merge merge"),
         ("a_2026-01-01.csv=a0; a_02-04-2026.csv=a1; a_05-03-2026.csv=a2", "held"),
+        ("a_2026-01-01.csv=a0; a_14-04-2026.csv=a1; a_05-03-2026.csv=a2", "held"),
+        ("a_02-04-26.csv=a1; a_05-03-26.csv=a2", "held"),
+        ("a_16-03-26.csv=a1; a_15-03-26.csv=a2", "held"),
+        ("a_15-03-26.csv=a1; a_16-03-26.csv=a2", "merge"),
+        ("a_30-03-26.csv=a0; a_31-03-26.csv=a1; a_01-04-26.csv=a2", "merge"),
+        ("a_26-03-31.csv=a1; a_26-04-01.csv=a2", "merge"),
+        ("a_10-11-12.csv=a1; a_09-45-07.csv=a2", "merge"),
     ];
     check(confirmed(MERGE), &histories);
     let histories = [
@@ -302,6 +309,17 @@ fn a_file_is_held_if_its_order_depends_on_how_dates_are_read() {
     check(Policy { has_version: true, ..confirmed(MERGE) }, &[(history, "merge")]);
     check(Policy { is_forced: true, ..confirmed(MERGE) }, &[(history, "merge")]);
     check(Policy { is_arranged: true, ..confirmed(MERGE) }, &[(history, "merge")]);
+}
+
+#[test]
+fn a_monthly_series_with_short_years_passes_new_year() {
+    let mut table = Table::default();
+    table.receive(confirmed(MERGE), "a_01-11-24.csv=a1");
+    table.files[0].arrived =
+        "2024-11-01T12:00:00Z".parse::<DateTime<Utc>>().unwrap().timestamp_micros();
+    for arrival in ["a_01-12-24.csv=a2", "a_01-01-25.csv=a3", "a_01-02-25.csv=a4"] {
+        assert_eq!(table.receive(confirmed(MERGE), arrival), ["merge"], "{arrival}");
+    }
 }
 
 #[test]

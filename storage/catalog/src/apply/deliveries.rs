@@ -105,12 +105,13 @@ pub(super) fn answer(tx: &mut Tx<'_>, operation: &Operation) -> Done {
     Ok(())
 }
 
-/// Sets the question of a staged delivery.
+/// Sets the question of a staged delivery, or replaces that of a held one.
 pub(super) fn hold(tx: &mut Tx<'_>, c: &OperationCommand, question: Option<&Question>) -> Done {
     let Some(key) = Delivery::key_of(c.id) else { return Ok(()) };
     let is_own = tx.get::<Shards>(&key.0)?.is_some_and(|shard| shard.tenant_id == c.tenant);
-    if let Some(staged) = tx.get::<Deliveries>(&key)?.filter(|of| is_own && of.is_staged) {
-        tx.put::<Deliveries>(&key, &Delivery { question: question.cloned(), ..staged })?;
+    let is_waiting = |of: &Delivery| of.is_staged || of.question.is_some() && question.is_some();
+    if let Some(waiting) = tx.get::<Deliveries>(&key)?.filter(|of| is_own && is_waiting(of)) {
+        tx.put::<Deliveries>(&key, &Delivery { question: question.cloned(), ..waiting })?;
     }
     Ok(())
 }

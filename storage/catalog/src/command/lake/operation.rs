@@ -63,7 +63,8 @@ pub enum OperationStep {
     SetSlice(Option<Slice>),
     /// Keeps the records of a load's runs withdrawn until its revision.
     Withhold,
-    /// Sets or clears the question of the staged delivery `id`. It needs no transaction.
+    /// Sets or clears the question of the staged delivery `id`, or replaces that of a held one. It
+    /// needs no transaction.
     Hold(Option<Question>),
     /// Records where JSON documents have the table's records. It needs no transaction.
     SetRecordsPath(Option<String>),

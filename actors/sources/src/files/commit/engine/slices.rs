@@ -274,10 +274,10 @@ impl Engine {
         let mut groups = std::mem::take(&mut self.slices.groups);
         let rule = Rule::Replace(self.slices.slice());
         // With these slices, an export that is read again would replace the rows of later ones.
-        let has_later = matches!(rule, Rule::Replace(Slice::Column(_) | Slice::Table))
-            && self.intake.ledger.files().next().is_some();
-        let is_forced = self.slices.rereads && !has_later;
-        // The load of a URL cannot hold an export.
+        let is_ordered = matches!(rule, Rule::Replace(Slice::Column(_) | Slice::Table));
+        let ledger = &self.intake.ledger;
+        let are_all_withdrawn = !ledger.all().is_empty() && ledger.files().next().is_none();
+        let is_forced = self.slices.rereads && (!is_ordered || are_all_withdrawn);
         let is_arranged = self.intake.policy.is_forced;
         let policy =
             Policy { rule, is_confirmed: true, is_forced, is_arranged, ..self.intake.policy };
