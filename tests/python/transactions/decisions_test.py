@@ -1,12 +1,13 @@
 """Late, corrected and ambiguous files, and a table's rule."""
 
 import io
+import shutil
 import zipfile
 
 import pytest
 from lake import Node
 
-from .doors import Doors
+from .doors import Doors, write
 from .server import Server
 
 BOTH = pytest.mark.parametrize("door", ["load", "watch"])
@@ -72,6 +73,77 @@ def test_a_file_whose_date_has_two_places_in_the_order_waits(
     table.watch({"x_13-04-2026.csv": keyed("a3 b3")})
     table.watch({"x_01-05-2026.csv": keyed("a4 b4")})
     assert words(table) == "a4 b4"
+    node.cli("table", "verify", "items", "--from-bronze")
+
+
+@BOTH
+def test_a_file_that_may_be_late_by_a_short_date_waits(node: Server, door: str) -> None:
+    table = Doors(node)
+    table.load({"x_15-03-26.csv": keyed("a1 b1")}, "--key", "id")
+    table.has_table = True
+    table.send(door, {"x_17-03-26.csv": keyed("a3 b3")})
+    assert "two-digit year" in table.send(door, {"x_16-03-26.csv": keyed("a2 b2")})
+    assert words(table) == "a3 b3"
+
+
+def load_url(table: Doors, folder: str, files: dict[str, str], *flags: str) -> str:
+    """Loads a URL that has only these files, in a folder. Returns the error, if there is one."""
+    directory = table.home / "in"
+    shutil.rmtree(directory, ignore_errors=True)
+    write(directory / folder, files)
+    done = table.node.cli("load", directory.as_uri(), "--name", "items", *flags, check=False)
+    return done.stderr if done.returncode else ""
+
+
+@pytest.mark.parametrize("rule", [("--key", "id"), ("--slice", "table")], ids=["key", "table"])
+def test_the_load_of_a_url_takes_back_no_later_rows(node: Server, rule: tuple[str, str]) -> None:
+    table = Doors(node)
+    assert load_url(table, "01-01-2026", {"x.csv": keyed("a0 b0")}, *rule) == ""
+    for _ in range(2):
+        assert load_url(table, "02-04-2026", {"x.csv": keyed("a3 b3")}) == ""
+    for _ in range(2):
+        error = load_url(table, "01-02-2026", {"x.csv": keyed("a1 b1")})
+        assert "is a later export" in error if "table" in rule else error == ""
+    assert "may be older than" in load_url(table, "05-03-2026", {"x.csv": keyed("a2 b2")})
+    assert words(table) == "a3 b3"
+    assert load_url(table, "05-03-2026", {"x.csv": keyed("a2 b2")}, "--reload") == ""
+    assert words(table) == "a2 b2"
+    assert load_url(table, "06-05-2026", {"x.csv": keyed("a4 b4")}) == ""
+    assert words(table) == "a4 b4"
+    node.cli("table", "verify", "items", "--from-bronze")
+
+
+@pytest.mark.parametrize(
+    "rule", [("--key", "id"), ("--mode", "merge"), ("--slice", "table")], ids=lambda rule: rule[1]
+)
+def test_the_parts_that_a_url_had_are_not_later(node: Server, rule: tuple[str, str]) -> None:
+    table = Doors(node)
+    parts = {"data_1.csv": keyed("a1 b1"), "data_2.csv": keyed("c1 d1")}
+    assert load_url(table, "2026-03-01", parts, *rule) == ""
+    assert load_url(table, "2026-03-02", {"data_1.csv": keyed("a2 b2 c2 d2")}) == ""
+    assert words(table) == "a2 b2 c2 d2"
+
+
+def test_a_url_with_several_exports_replaces_no_table(node: Server) -> None:
+    table = Doors(node)
+    parts = {"2026-03-01/1.csv": keyed("a1"), "2026-03-01/2.csv": keyed("b1")}
+    assert load_url(table, "all", parts, "--slice", "table") == ""
+    exports = {**parts, "2026-03-02/1.csv": keyed("a2 b2")}
+    assert "different exports" in load_url(table, "all", exports)
+    assert words(table) == "a1 b1"
+    assert load_url(table, "all", exports, "--replace") == ""
+    assert words(table) == "a1 a2 b1 b2"
+
+
+def test_a_rule_does_not_release_a_file_whose_place_is_unknown(node: Server) -> None:
+    table = Doors(node)
+    table.send("watch", {"x_02-04-2026.csv": visits(11, 11, 12, 13)})
+    table.watch({"x_05-03-2026.csv": visits(11, 11, 12)})
+    node.cli("resolve", "items", "replace", "--yes")
+    assert len(table.rows()) == 4
+    assert "may be older than x_02-04-2026.csv" in str(node.json("resolve", "items"))
+    node.cli("resolve", "items", "apply", "--file", "x_05-03-2026.csv", "--yes")
+    assert len(table.rows()) == 3
     node.cli("table", "verify", "items", "--from-bronze")
 
 

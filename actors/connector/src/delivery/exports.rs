@@ -45,7 +45,7 @@ pub fn listing(parts: &[Part]) -> u64 {
 }
 
 /// Returns the path of a file, or of its archive if it is a member of one.
-fn without_member(file: &str) -> &str {
+pub fn without_member(file: &str) -> &str {
     file.find(".zip/").map_or(file, |at| &file[..at + ".zip".len()])
 }
 
@@ -70,6 +70,11 @@ pub fn share_series(a: &str, b: &str) -> bool {
 fn export_date(slice: Slice, path: &str) -> Option<Dated> {
     let is_kept = |name: &&str| slice != Slice::Table || !name.contains('=');
     Dated::of(&Vec::from_iter(path.split('/').filter(is_kept)).join("/"))
+}
+
+/// Returns whether a path has a date, other than that of a partition.
+pub fn is_dated(path: &str) -> bool {
+    export_date(Slice::Table, path).is_some()
 }
 
 /// Returns what the files that may form one export have in common.

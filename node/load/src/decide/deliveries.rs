@@ -212,7 +212,7 @@ impl Job<'_> {
         examined: &mut Examined,
     ) -> Result<Selection, Error> {
         if group.inputs[0].file.path.is_none() {
-            // The run lists the objects of a URL, and decides about them as for a folder.
+            self.place_objects(to, &mut group.inputs[0], examined)?;
             return Ok(Selection { inputs: group.inputs.clone(), ..Selection::default() });
         }
         name_inputs(&mut group.inputs)?;

@@ -25,6 +25,8 @@ pub(super) struct Examined {
     pub evidence: Evidence,
     /// The number of records in each input, including malformed ones.
     pub records: Vec<u64>,
+    /// The names of the objects below a URL.
+    pub objects: Vec<String>,
     pub notices: Vec<String>,
     /// Set if only the beginning was read. The number of records is then an estimate.
     pub forecast: Option<Forecast>,
@@ -54,7 +56,7 @@ pub(super) async fn conclude(
     group: &Group,
     options: &LoadOptions,
     load: Load<'_>,
-    Scan { inference, key, mut evidence, beginnings, records }: Scan,
+    Scan { inference, key, mut evidence, beginnings, records, objects }: Scan,
 ) -> Result<Examined, Error> {
     let mut answers = options::formats(options)?;
     let finish = |answers: FormatHints| {
@@ -83,7 +85,7 @@ pub(super) async fn conclude(
     let remarks = added.as_ref().unwrap_or(&table.fields).iter().filter_map(|f| f.remark.clone());
     let mut notices: Vec<String> = remarks.collect();
     notices.extend(notice.map(|notice| client.text(notice)));
-    Ok(Examined { table, identity, evidence, records, notices, forecast: None })
+    Ok(Examined { table, identity, evidence, records, objects, notices, forecast: None })
 }
 
 /// Describes each ambiguity and the option that resolves it.

@@ -20,6 +20,7 @@ pub(crate) mod rule;
 mod stored_rows;
 mod types;
 mod unlisted;
+mod urls;
 mod values;
 
 use std::collections::BTreeSet;

@@ -349,7 +349,11 @@ impl Engine {
     ) -> Result<Option<(OpenFile, Vec<SourceNotice>)>, FileError> {
         let name = &listed.name;
         if self.bookmarks.is_some() {
-            return self.admit(listed);
+            let opened = self.admit(listed)?;
+            if opened.is_some() {
+                self.place_object(name);
+            }
+            return Ok(opened);
         }
         self.admit_upload(name);
         let file = SourceFile::open(&self.listing.root, listed)?;

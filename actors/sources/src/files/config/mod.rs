@@ -182,7 +182,7 @@ pub struct FilesConfig {
     pub upload_hours: u32,
     /// Whether new objects sort after old ones by name. If so, old objects are listed only daily.
     pub ascending_names: bool,
-    /// Set by a load: whether every object of its URL applies, so that none is skipped or held.
+    /// Whether every file applies, so that none is skipped or held.
     pub applies_all: bool,
     /// Set by a load: the records that each late file must not overwrite, by its name.
     pub yields_to: BTreeMap<String, RecordSet>,

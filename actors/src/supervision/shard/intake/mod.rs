@@ -165,7 +165,7 @@ pub(crate) fn url_of(connector: &Connector) -> String {
 }
 
 /// Returns the full path of a file that a connector has read from a folder, or as its only file.
-pub(crate) fn path_in(url: &str, name: &str) -> String {
+pub fn path_in(url: &str, name: &str) -> String {
     match url.ends_with(&format!("/{name}")) {
         true => url.to_owned(),
         false => format!("{url}/{name}"),

@@ -102,11 +102,18 @@ impl ReadLoop {
         }
         self.is_foreign = batch.arrivals.last().is_some_and(|file| file.is_foreign);
         let questions = Vec::from_iter(batch.arrivals.iter().filter_map(|of| of.question.clone()));
-        match questions.first().filter(|_| self.validator.is_load) {
-            None => Ok(questions),
-            Some(Question { file, reason, .. }) => Err(WorkError::broken(format!("cannot load {file}, because {reason}").advise("; pass {} to add the records, {} to merge them, or {} to keep only the current \
-                 objects", [Step::Append, Step::ChooseKey, Step::Replace]))),
-        }
+        let Some(asked) = questions.first().filter(|_| self.validator.is_load) else {
+            return Ok(questions);
+        };
+        let refusal = format!("cannot load {}, because {}", asked.file, asked.reason);
+        Err(WorkError::broken(match asked.is_about_rule() || asked.is_settled() {
+            true => refusal.advise(
+                "; pass {} to add the records, {} to merge them, or {} to keep only the current \
+                 objects",
+                [Step::Append, Step::ChooseKey, Step::Replace],
+            ),
+            false => refusal.advise("; pass {} to load it anyway", [Step::Reload]),
+        }))
     }
 
     /// Completes a request of a reader of files, which has returned the records before `offset`.

@@ -51,6 +51,8 @@ pub(crate) struct Scan {
     pub beginnings: [FirstRows; 2],
     /// The number of records in each input, including malformed ones.
     pub records: Vec<u64>,
+    /// The names of the objects below a URL.
+    pub objects: Vec<String>,
 }
 
 /// Reads the batches that have the first `bytes` of an input's records, if they are CSV.
@@ -192,6 +194,9 @@ impl<'a> Pass<'a> {
             let mut begun = Instant::now();
             let count = batch.records();
             let mut batch = self.spellings.unify(batch);
+            if self.inputs[file].file.path.is_none() {
+                self.scan.objects.extend(batch.started_files.iter().flatten().cloned());
+            }
             // The strings of a correction are typed into a form, so they declare no type.
             if self.inputs[file].corrected().is_some() && batch.format == PayloadFormat::Json {
                 batch.format = PayloadFormat::SheetJson;

@@ -3,6 +3,7 @@
 use lakewright_catalog::records::LoadedFile;
 use lakewright_connector::SourceNotice;
 use lakewright_connector::delivery::Arrival;
+use lakewright_connector::delivery::exports::without_member;
 
 use super::Engine;
 use super::intake::{Planned, named};
@@ -24,6 +25,15 @@ impl Engine {
             yields_to: self.config.yields_to[name].clone(),
             ..Arrival::default()
         });
+    }
+
+    /// Does the same for the admitted object of a URL, whose load names the members of archives.
+    pub(super) fn place_object(&mut self, name: &str) {
+        let Some(arrival) = &mut self.intake.current else { return };
+        let late = self.config.yields_to.iter().filter(|(late, _)| without_member(late) == name);
+        for (_, later) in late {
+            arrival.yields_to = std::mem::take(&mut arrival.yields_to).with(later);
+        }
     }
 
     /// Opens a folder's file as it was planned. Returns `None` if there is nothing to read, or if it
