@@ -21,13 +21,26 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "python"))
 import psycopg
 from cluster import Cluster
 from health.traffic import Traffic
-from lake import BINARY, INGEST_PACK, Node, generate, wait_until
+from lake import BINARY, Node, generate, wait_until
 from scale.splits import SETTINGS, Export, last_of_each_key, rows_of
 
 CALLS_PER_STEP = 3
 FILE_RECORDS = 20
 # A command that an earlier node prevents.
 NEW_FEATURE = ["retention", "set", "--tenant", "acme", "--undecided", "expire"]
+# The earlier build may be unable to read the current built-in packs.
+PACK = """
+pack: sales
+entities:
+  - name: Opportunity
+    table: partner_central_opportunity
+    streams: [opportunity]
+    key: {path: $.Id}
+    version: {path: $.LastModifiedDate, type: timestamp}
+    fields:
+      - {name: opportunity_id, type: string, from: $.Id}
+      - {name: stage, type: string, from: $.LifeCycle.Stage}
+"""
 
 
 class Client(Node):
@@ -157,8 +170,11 @@ def main(earlier: Path) -> None:
         tempfile.TemporaryDirectory() as directory,
         closing(Cluster(directory, settings=SETTINGS, binary=earlier)) as cluster,
     ):
+        pack = Path(directory, "pack")
+        pack.mkdir()
+        (pack / "entities.yaml").write_text(PACK)
         try:
-            cluster.start().setup(pack=INGEST_PACK, shards=3, poll_ms=200)
+            cluster.start().setup(pack=pack, shards=3, poll_ms=200)
             Upgrade(cluster, earlier).run()
         except BaseException:
             print(cluster.tails())
