@@ -98,7 +98,7 @@ def test_a_sql_table_equals_its_model(seed: int, tmp_path: Path) -> None:
             elif event == "ingest":
                 ((first,),) = model.sql("SELECT coalesce(max(id), 0) + 1 FROM t")
                 model.sql(f"INSERT INTO t (id) SELECT generate_series({first}, {first + 9})")
-                with connect_adbc(node, target=None) as client:
+                with connect_adbc(node) as client:
                     client.send("t", {"id": range(first, first + 10)}, "append")
             elif event == "undelete":
                 tenant.sql("DROP TABLE t CASCADE")
