@@ -109,9 +109,13 @@ def test_models_have_lineage_metrics_and_iceberg(ours: Tenant, tmp_path: Path) -
     wait_until("the refresh", lambda: ours.sql(total) == [(5,)], 120)
     assert published().metadata.table_uuid == first.metadata.table_uuid
     assert published().scan().to_arrow().num_rows == 5
-    for command in ("lineage walk gold.customers", "explain row gold.customers id=2"):
-        output = node.cli(*command.split()).stdout
-        assert "silver.orders" in output and "raw_payments" in output, output
+    lineage = node.cli("lineage", "walk", "gold.customers").stdout
+    assert "silver.orders" in lineage and "raw_payments" in lineage, lineage
+    sources = node.json("explain", "row", "gold.customers", "id=2")["sources"]
+    assert [(source["table"], source["key"]) for source in sources] == [
+        ("silver.orders", "2"),
+        ("silver.orders", "3"),
+    ]
     project.run(ours, "build --full-refresh --select +stg_shop__customers")
     assert ours.sql("SELECT MEASURE(known) FROM metrics.people") == [(3,)]
     assert "pack figures" in ours.error("DROP TABLE raw_customers CASCADE")
