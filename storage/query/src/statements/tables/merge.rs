@@ -99,7 +99,7 @@ impl Execution<'_> {
     ) -> Result<ComputedSource, Error> {
         let nothing = ComputedSource::default();
         let Action::Merge { source, clauses, .. } = &change.action else { return Ok(nothing) };
-        let mut key = key_of(change);
+        let key = key_of(change);
         let has_one_clause = clauses.len() == 1;
         if has_one_clause && key.is_empty() {
             return Ok(nothing);
@@ -143,21 +143,27 @@ impl Execution<'_> {
         if !is_repeatable {
             return Ok(nothing);
         }
+        self.key_values(key, (&source.table, alias), with).boxed().await
+    }
+
+    /// Computes only the source's columns of the key.
+    async fn key_values(
+        &mut self,
+        mut key: Vec<Pair>,
+        (source, alias): (&Fragment, &str),
+        with: &Fragment,
+    ) -> Result<ComputedSource, Error> {
         let mut columns = Vec::new();
+        // The source's own names may repeat, or be reserved in a table.
         for (at, (_, name)) in key.iter_mut().enumerate() {
             columns.push(format!("{alias}.{} AS key_{at}", quote::identifier(name)));
             *name = format!("key_{at}");
         }
         // One row more than can be looked up shows that the source is too large.
         let limit = (MAX_LOOKUPS + 1).to_string();
-        let sql = compose!(
-            "{} SELECT {} FROM {} LIMIT {}",
-            with,
-            columns.join(", "),
-            &source.table,
-            limit
-        );
-        let values = self.scratch(sql.printed(), true).boxed().await?;
+        let sql =
+            compose!("{} SELECT {} FROM {} LIMIT {}", with, columns.join(", "), source, limit);
+        let values = self.scratch(sql.printed(), true).await?;
         Ok(ComputedSource { rows: None, key: Some((key, values)) })
     }
 }
