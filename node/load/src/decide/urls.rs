@@ -26,7 +26,7 @@ fn require_one_export(url: &str, paths: &[String]) -> Result<(), Error> {
     };
     let why = format!("cannot load {url}, because {first} and {other} belong to different exports");
     Err(invalid(why)
-        .advise("; name the latest one, or pass {} to load all as one", [Step::Replace]))
+        .advise("; keep only the latest there, or pass {} to load all as one", [Step::Replace]))
 }
 
 /// Returns a ledger without the files that are about to be read again.
