@@ -47,8 +47,10 @@ def test_a_change_by_key_reads_little_of_the_table(ours: Tenant) -> None:
         "INSERT INTO t VALUES (123456, 'x') ON CONFLICT (id) DO UPDATE SET hits = 3": 1,
         "INSERT INTO t VALUES (-1, md5('4000')), (4001, 'y'), (-2, 'z') ON CONFLICT DO NOTHING": 1,
         """MERGE INTO t USING (VALUES (6000), (-4)) v (id) ON t.id = v.id
-            WHEN MATCHED THEN UPDATE SET hits = 4 WHEN NOT MATCHED THEN INSERT VALUES (id, 'm')""": 2,
-        "MERGE INTO t USING staged s ON (s.code = t.code AND id > 7000) WHEN MATCHED THEN DELETE": 1,
+            WHEN MATCHED THEN UPDATE SET hits = 4
+            WHEN NOT MATCHED THEN INSERT VALUES (id, 'm')""": 2,
+        """MERGE INTO t USING staged s ON (s.code = t.code AND id > 7000)
+            WHEN MATCHED THEN DELETE""": 1,
     }.items():
         read = bytes_read(sql, rows)
         print(sql, read, scan)
