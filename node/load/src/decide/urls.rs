@@ -42,8 +42,8 @@ fn refusal(path: &str, why: &str) -> Error {
 }
 
 impl Job<'_> {
-    /// Tells the run of a URL which records its late objects must not overwrite. Fails if their
-    /// place is unknown, or if they would replace a later export.
+    /// Sets the records that each late object of a URL must not overwrite. Fails if the order of an
+    /// object is unknown, or if it would replace a later export.
     pub(super) fn place_objects(
         self,
         to: &Destination,
